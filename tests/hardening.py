@@ -14,7 +14,7 @@ KEPT_BY_ALL = "DAC_OVERRIDE DAC_READ_SEARCH"
 KEPT = {"api-server": "FOWNER NET_BIND_SERVICE", "scheduler": "", "controller-manager": "", "cloud-controller-manager": "", "coxswain-dns": "",
         "coxswain-ingress": "NET_BIND_SERVICE", "kube-proxy": "NET_ADMIN NET_BIND_SERVICE", "coxctl": "",  # coxctl node renew --forever
         "kubelet": "CHOWN FOWNER FSETID KILL NET_ADMIN NET_BIND_SERVICE NET_RAW SYS_ADMIN SYS_CHROOT SYS_MODULE SYS_PTRACE SYS_RESOURCE"}
-CONFINED = ("coxswain-dns", "coxswain-ingress", "scheduler", "controller-manager", "cloud-controller-manager")
+CONFINED = ("coxswain-dns", "coxswain-ingress", "scheduler", "controller-manager", "cloud-controller-manager", "kube-proxy")
 # This matches a PEM key, a JWT and a join token.
 CREDENTIAL = re.compile(rb"PRIVATE KEY|eyJ[\w-]+\.eyJ|\b[a-z0-9]{6}\.[a-z0-9]{16}\b")
 # The name of an Event, such as worker.17f3a9c51e2d8b60, looks like a join token.

@@ -23,7 +23,7 @@ constexpr unsigned kListens = 0x0a, kNotConnected = 0x07;  // states of a socket
 
 bool counts(Owners owners, unsigned uid, unsigned port) {
   constexpr unsigned kFirstOrdinaryUid = 1000, kFirstOrdinaryPort = 1024;
-  return owners == Owners::kAll || uid < kFirstOrdinaryUid || port < kFirstOrdinaryPort;
+  return owners == Owners::kAll || uid < kFirstOrdinaryUid || port < kFirstOrdinaryPort || uid == ::geteuid();
 }
 
 // An IPv6 socket accepts IPv4 clients if it is bound to :: or ::ffff:A.B.C.D. `word` returns 32 bits of the

@@ -18,7 +18,7 @@ struct Listener {
 };
 
 // Ordinary users of a machine can listen on any port from 1024 up. That must not take the port from a
-// Service.
+// Service. The caller's own user belongs to the system, because kube-proxy opens ports for health checks.
 enum class Owners : std::uint8_t { kAll, kSystem };
 
 // The TCP and UDP listeners in this network namespace that IPv4 clients can reach. It takes some

@@ -52,10 +52,13 @@ TEST_CASE("the listeners of ordinary users are not those of the system") {
     const Listener listener{0x7f000009,
                             type == SOCK_DGRAM ? std::uint8_t{IPPROTO_UDP} : std::uint8_t{IPPROTO_TCP},
                             ntohs(own.sin_port)};
-    CHECK(read_listeners(Owners::kSystem).contains(listener) == (::geteuid() < 1000));
+    CHECK(read_listeners(Owners::kSystem).contains(listener));
     if (::fchown(socket.get(), 4321, 4321) != 0) continue;  // it needs root
     CHECK(read_listeners().contains(listener));
     CHECK_FALSE(read_listeners(Owners::kSystem).contains(listener));
+    REQUIRE(::seteuid(4321) == 0);  // like kube-proxy, which has given up root
+    CHECK(read_listeners(Owners::kSystem).contains(listener));
+    REQUIRE(::seteuid(0) == 0);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "libs/client/api_client.h"
+#include "libs/client/confined.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/event_recorder.h"
 #include "libs/common/files/whole_file.h"
@@ -33,7 +34,8 @@ struct Options {
                        .capabilities = {CAP_NET_ADMIN, CAP_NET_BIND_SERVICE}};
 };
 
-// Packets between pods and Services are forwarded by this machine.
+// Packets between pods and Services are forwarded by this machine. With CAP_NET_ADMIN, any user may
+// write the settings in /proc/sys/net.
 void enable_forwarding() {
   if (!write_setting("/proc/sys/net/ipv4/ip_forward", "1").ok())
     log_warning("cannot set net.ipv4.ip_forward=1: traffic from pods may not be forwarded");
@@ -135,5 +137,6 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "kube-proxy: --client-cidrs takes none, or IPv4 networks like 192.168.0.0/16\n");
     return 1;
   }
-  return run_daemon(options.daemon, [&](Daemon& daemon) { return run(options, daemon); });
+  return client::run_confined_daemon(options.daemon, options.server.kubeconfig,
+                                     [&](Daemon& daemon) { return run(options, daemon); });
 }

@@ -139,6 +139,17 @@ def test_confined_daemons_reach_no_keys_and_end_with_their_copiers(s):
 
 
 @starts_itself
+def test_kube_proxy_turns_on_forwarding_without_root(s):
+    start_in_own_network(s)
+    forwarding = pathlib.Path("/proc/sys/net/ipv4/ip_forward")
+    forwarding.write_text("0")
+    with running(s, command_of(s, "kube-proxy")) as pid:
+        wait_until("it has written its rules", 30, lambda: get(10256, "/healthz") == 200)
+        check_capabilities("kube-proxy", pid)
+        equal(forwarding.read_text(), "1\n", "net.ipv4.ip_forward")
+
+
+@starts_itself
 def test_a_confined_daemon_gets_a_renewed_kubeconfig(s):
     start_in_own_network(s)
     config = s.data / "kubeconfig/coxswain-ingress.conf"

@@ -131,6 +131,8 @@ def test_sandboxes(m):
         for attack in attacks + [f"touch {HOME}/kubeconfig/x", f"ls {HOME}/store"] * (name != "api-server"):
             check(m.sh(f"{inside} true; {inside} {attack} &>/dev/null || echo refused") == "refused\n", f"{name} may not {attack}")
         m.sh(f"systemd-analyze security --threshold=35 {unit(name)}")
+        is_root = m.sh(f"awk '/^Uid/ {{ print $2 }}' /proc/{m.daemon_pid(name)}/status") == "0\n"
+        check(is_root == (name == "api-server"), f"only the api-server remains root, and not {name}")
     check(not m.sh("systemd-analyze verify /run/systemd/system/coxswain-* /etc/systemd/system/coxswain.service --man=no"), "the units are valid")
 
 
