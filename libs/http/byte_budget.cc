@@ -14,27 +14,36 @@ ByteBudget::ByteBudget(std::size_t total, std::size_t share, std::size_t strange
 std::size_t ByteBudget::held_against(Rank rank) const {
   std::size_t held = 0;
   for (std::size_t i = 0; i < kRanks; ++i) {
-    held += parts_[i].held;
+    held += parts_[i].held.bytes;
     if (i < index_of(rank)) held = std::min(held, parts_[i].limit);
   }
   return held;
 }
 
+std::size_t ByteBudget::held_within_limits() const {
+  std::size_t held = 0;
+  for (const Part& part : parts_) held += part.held.bytes - part.held.excess;
+  return held;
+}
+
 bool ByteBudget::take(const Payer& payer, std::size_t bytes, std::size_t before) {
+  if (bytes == 0) return true;
   const std::lock_guard lock(mutex_);
   Part& part = parts_[index_of(payer.rank)];
-  const std::size_t held = held_against(payer.rank);
-  const std::size_t room = part.limit - std::min(held, part.limit);
-  if (held != 0 && bytes > room) return false;
-  const auto own = part.by_payer.find(payer.name);
-  const std::size_t mine = own == part.by_payer.end() ? 0 : own->second;
-  if (mine > before && mine + bytes > std::min(part.share, room - bytes)) return false;
-  if (bytes == 0) return true;
-  if (own == part.by_payer.end())
-    part.by_payer.emplace(payer.name, bytes);
-  else
-    own->second += bytes;
-  part.held += bytes;
+  const auto room_beside = [&part](std::size_t held) { return part.limit - std::min(held, part.limit); };
+  auto own = part.by_payer.find(payer.name);
+  const std::size_t mine = own == part.by_payer.end() ? 0 : own->second.bytes;
+  const std::size_t room = room_beside(held_within_limits());
+  const bool is_excess = bytes > room || mine + bytes > std::min(part.share, room - bytes);
+  if (is_excess) {
+    const std::size_t held = held_against(payer.rank);
+    if (mine > before || (held != 0 && bytes > room_beside(held))) return false;
+  }
+  if (own == part.by_payer.end()) own = part.by_payer.emplace(payer.name, Held()).first;
+  for (Held* held : {&own->second, &part.held}) {
+    held->bytes += bytes;
+    if (is_excess) held->excess += bytes;
+  }
   return true;
 }
 
@@ -43,15 +52,18 @@ void ByteBudget::give(const Payer& payer, std::size_t bytes) noexcept {
   Part& part = parts_[index_of(payer.rank)];
   const auto own = part.by_payer.find(payer.name);
   if (own == part.by_payer.end()) return;
-  part.held -= std::min(bytes, own->second);
-  own->second -= std::min(bytes, own->second);
-  if (own->second == 0) part.by_payer.erase(own);
+  const Held given{std::min(bytes, own->second.bytes), std::min(bytes, own->second.excess)};
+  for (Held* held : {&own->second, &part.held}) {
+    held->bytes -= given.bytes;
+    held->excess -= given.excess;
+  }
+  if (own->second.bytes == 0) part.by_payer.erase(own);
 }
 
 std::size_t ByteBudget::held() const {
   const std::lock_guard lock(mutex_);
   std::size_t held = 0;
-  for (const Part& part : parts_) held += part.held;
+  for (const Part& part : parts_) held += part.held.bytes;
   return held;
 }
 

@@ -4,6 +4,10 @@
 // nodes at seven eighths. So each rank has reserved memory that lower ranks cannot take. A payer holds at
 // most the per-payer limit, and at most as much as it leaves free for its rank. So a few payers cannot starve
 // the others of their rank.
+//
+// A payer's only answer may take more, because large answers would be impossible otherwise. This excess needs
+// free memory, but it does not count against payers that stay within their limits. So the memory can reach
+// the total plus the excess, which is below twice the total unless one answer alone is larger.
 #pragma once
 
 #include <array>
@@ -21,20 +25,24 @@ class ByteBudget {
   // of unauthenticated clients.
   ByteBudget(std::size_t total, std::size_t share, std::size_t strangers_share);
   // Returns false, and takes nothing, if the budget is exhausted. `before` is what the same request or answer
-  // already holds. A payer that holds nothing else may exceed its own limit if the budget has enough free
-  // memory, because large answers would be impossible otherwise.
+  // already holds.
   bool take(const Payer& payer, std::size_t bytes, std::size_t before = 0);
   void give(const Payer& payer, std::size_t bytes) noexcept;
   std::size_t held() const;
 
  private:
+  struct Held {
+    std::size_t bytes = 0;
+    std::size_t excess = 0;  // the part of `bytes` that was taken beyond the limits of payers
+  };
   struct Part {
     std::size_t limit = 0;  // this rank is refused once all ranks together hold this much
     std::size_t share = 0;
-    std::size_t held = 0;
-    TextMap<std::size_t> by_payer = {};  // payers that hold nothing have no entry
+    Held held = {};
+    TextMap<Held> by_payer = {};  // payers that hold nothing have no entry
   };
   std::size_t held_against(Rank rank) const;
+  std::size_t held_within_limits() const;
 
   mutable std::mutex mutex_;
   std::array<Part, kRanks> parts_;  // by rank; guarded by mutex_

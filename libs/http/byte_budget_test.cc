@@ -13,13 +13,14 @@ constexpr std::size_t kStep = 64 * 1024;
 Payer admin(const char* name) { return {name, Rank::kControlPlane}; }
 }  // namespace
 
-TEST_CASE("a payer cannot exceed its share, and all payers together cannot exceed the total") {
+TEST_CASE(
+    "a payer cannot exceed its share, and gets nothing beyond the total unless it stays within its limits") {
   ByteBudget budget(100, 40, 1);
   CHECK(budget.take(admin("a"), 40));
   CHECK_FALSE(budget.take(admin("a"), 1));
   CHECK(budget.take(admin("b"), 30));
   CHECK(budget.take(admin("c"), 30));
-  CHECK_FALSE(budget.take(admin("d"), 1));
+  CHECK_FALSE(budget.take(admin("d"), 16));  // more than half of what a and b have left
   budget.give(admin("a"), 10);
   CHECK(budget.take(admin("d"), 10));
   budget.give(admin("a"), 1000);  // releases no more than the payer holds
@@ -30,7 +31,7 @@ TEST_CASE("a payer cannot exceed its share, and all payers together cannot excee
 TEST_CASE("one large request may exceed its share if there is room") {
   ByteBudget budget(100, 40, 1);
   CHECK(budget.take(admin("a"), 500));
-  CHECK_FALSE(budget.take(admin("b"), 1));
+  CHECK_FALSE(budget.take(admin("b"), 41));
   budget.give(admin("a"), 500);
   CHECK(budget.take(admin("b"), 10));
   CHECK_FALSE(budget.take(admin("a"), 91));
@@ -88,9 +89,25 @@ TEST_CASE("each rank has a reserve that payers of lower ranks cannot use up") {
 TEST_CASE("an answer that is larger than the budget leaves higher ranks their room") {
   ByteBudget budget(800, 200, 25);
   CHECK(budget.take({"a"}, 5000));
-  CHECK_FALSE(budget.take({"b"}, 1));
+  CHECK_FALSE(budget.take({"b"}, 201));
   CHECK_FALSE(budget.take(admin("a"), 201));
   CHECK(budget.take(admin("a"), 200));
+}
+
+TEST_CASE("answers beyond their shares leave room for others") {
+  const Rank rank = GENERATE(Rank::kUser, Rank::kNode);
+  const std::size_t step = GENERATE(1u, 200u, 600u, 5000u);
+  ByteBudget budget(800, 200, 25);
+  // Each identity of one tenant or node lets one answer grow as far as it can.
+  for (const char* identity : {"a", "b", "c"}) {
+    for (std::size_t held = 0; budget.take({identity, rank}, step, held);) held += step;
+  }
+  CHECK(budget.held() <= std::max<std::size_t>(step, 1200));
+  CHECK(budget.take({"other"}, 25));
+  CHECK_FALSE(budget.take({"large"}, 201));
+  for (const char* identity : {"a", "b", "c"}) budget.give({identity, rank}, 5000);
+  CHECK(budget.held() == 25);
+  CHECK(budget.take({"large"}, 575));
 }
 
 TEST_CASE("a few payers with many requests leave room for others of their rank") {
