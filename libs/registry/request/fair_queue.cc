@@ -21,19 +21,20 @@ bool FairQueue::push(const std::string& user, Task task, Order order) {
   return true;
 }
 
-bool FairQueue::may_run(const std::string& user) const {
-  return users_.at(user).running < limits_.running_per_user;
+// This search is short: only users with a running task are skipped, so there are fewer of them than threads.
+std::list<std::string>::const_iterator FairQueue::first_below(int running) const {
+  return std::find_if(turns_.begin(), turns_.end(),
+                      [&](const std::string& user) { return users_.at(user).running < running; });
 }
 
-bool FairQueue::has_work() const {
-  return std::any_of(turns_.begin(), turns_.end(), [this](const std::string& user) { return may_run(user); });
-}
+bool FairQueue::has_work() const { return first_below(limits_.running_per_user) != turns_.end(); }
+
+bool FairQueue::has_unserved_user() const { return first_below(1) != turns_.end(); }
 
 std::optional<FairQueue::Turn> FairQueue::pop() {
-  // This search is short: only users with a running task are skipped, so there are fewer of them than
-  // threads.
-  const auto next =
-      std::find_if(turns_.begin(), turns_.end(), [this](const std::string& user) { return may_run(user); });
+  // Otherwise a request that runs in short slices would lose its thread to a long task after each slice.
+  auto next = first_below(1);
+  if (next == turns_.end()) next = first_below(limits_.running_per_user);
   if (next == turns_.end()) return std::nullopt;
   User& own = users_.at(*next);
   Turn turn{*next, std::move(own.waiting.front())};

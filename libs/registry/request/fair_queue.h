@@ -34,17 +34,19 @@ class FairQueue {
   bool has_room(const std::string& user) const;
   bool push(const std::string& user, Task task, Order order = Order::kLast);  // false: the queue is full
   // Returns the first task of the next user in round-robin order, or nothing if no user may run another task.
-  // Call done() after the task.
+  // Users without a running task come first. Call done() after the task.
   std::optional<Turn> pop();
   void done(const std::string& user);
-  bool has_work() const;  // whether pop() would return a task
+  bool has_work() const;           // whether pop() would return a task
+  bool has_unserved_user() const;  // whether a user waits, and has no running task
 
  private:
   struct User {
     std::deque<Task> waiting;
     int running = 0;
   };
-  bool may_run(const std::string& user) const;
+  // Returns the first waiting user who has fewer than `running` running tasks, or the end of turns_.
+  std::list<std::string>::const_iterator first_below(int running) const;
 
   Limits limits_;
   std::size_t waiting_ = 0;

@@ -52,6 +52,15 @@ TEST_CASE("users take turns, however many tasks one user queues") {
   CHECK(order(queue) == "abcabaa");
 }
 
+TEST_CASE("a free thread goes to a user who has none") {
+  FairQueue queue({.running_per_user = 2});
+  for (const char* user : {"a", "a", "b", "b"}) queue.push(user, nothing);
+  CHECK(queue.pop()->user == "a");
+  CHECK(queue.pop()->user == "b");
+  queue.done("b");
+  CHECK(order(queue) == "ba");
+}
+
 TEST_CASE("a user at the limit of running tasks is skipped") {
   FairQueue queue({.running_per_user = 1});
   for (int i = 0; i < 3; ++i) queue.push("a", nothing);
@@ -106,6 +115,24 @@ TEST_CASE("long work of one user leaves threads to others and to the system") {
   CHECK(eventually([&] { return done == 2; }));
   release = true;
   CHECK(eventually([&] { return stuck == 11; }));
+}
+
+TEST_CASE("the identities of one tenant or node cannot occupy all threads") {
+  const int identities = GENERATE(2, 3);
+  std::atomic<bool> release{false};
+  std::atomic<int> stuck{0}, done{0};
+  WorkerPool pool(4);
+  for (int i = 0; i < 5 * identities; ++i) {
+    pool.submit(Lane::kOrdinary, std::to_string(i % identities), [&] {
+      ++stuck;
+      while (!release) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    });
+  }
+  CHECK(eventually([&] { return stuck >= 4; }));
+  for (int i = 0; i < 3; ++i) pool.submit(Lane::kOrdinary, "other", [&] { ++done; });
+  CHECK(eventually([&] { return done == 3; }));
+  CHECK(stuck <= 5);
+  release = true;
 }
 
 TEST_CASE("a task that throws does not end its thread") {
