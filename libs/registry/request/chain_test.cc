@@ -174,6 +174,14 @@ TEST_CASE("a foreign web page does not use the shares of the browser's user") {
   Call call(core);
   REQUIRE(pass_head(call, head).ok());
   CHECK(call.payer != "admin");
+
+  // A program must not get a second share with a header that the server accepts.
+  head = make_request("PATCH", "/api/v1/namespaces/default/configmaps/a");
+  head.peer.common_name = "admin";
+  head.headers.emplace_back("Origin", "https://app.example");
+  Call write(core);
+  REQUIRE(pass_head(write, head).ok());
+  CHECK(write.payer == "admin");
 }
 
 TEST_CASE("the HTTP server learns the payer of a request, and its rank") {

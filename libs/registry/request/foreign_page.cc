@@ -34,11 +34,7 @@ bool is_foreign_web_socket(const http::Request& head) {
   return http::websocket::is_foreign_page(head) && http::websocket::is_upgrade(head);
 }
 
-}  // namespace
-
-api::ApiResult<void> refuse_foreign_page(Call& call, const http::Request& head) {
-  // The page must not use up the limits of the certificate's user, such as the share of the audit log.
-  if (is_caused_by_foreign_page(head) || http::websocket::is_foreign_page(head)) call.payer += " (web page)";
+api::ApiResult<void> check_origin(const Call& call, const http::Request& head) {
   if (is_foreign_web_socket(head))
     return api::forbidden({}, "",
                           "a web page of another site may not open a WebSocket with a client certificate");
@@ -53,6 +49,16 @@ api::ApiResult<void> refuse_foreign_page(Call& call, const http::Request& head) 
         "a web page of another site may not use the client certificate of a browser; if you "
         "have followed a link that you trust, enter its address yourself");
   return {};
+}
+
+}  // namespace
+
+api::ApiResult<void> refuse_foreign_page(Call& call, const http::Request& head) {
+  api::ApiResult<void> passed = check_origin(call, head);
+  // The page must not use up the limits of the certificate's user, such as the share of the audit log. An
+  // Origin alone does not count, because any program could double its limits with that header.
+  if (!passed.ok() || is_caused_by_foreign_page(head)) call.payer += " (web page)";
+  return passed;
 }
 
 }  // namespace coxswain::registry
