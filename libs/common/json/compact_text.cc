@@ -52,6 +52,16 @@ inline Marks marks_at(std::string_view text, std::size_t at) {
   return marks;
 }
 
+// Returns a mask of the bytes that a backslash escapes. It has no loop, because a hostile text can consist of
+// backslashes. In a run of them, every second one escapes its successor. Adding the first bit of a run to
+// the mask clears that run, which separates the runs that begin at even positions from the others.
+inline std::uint64_t escaped_bytes(std::uint64_t backslashes, bool begins_escaped) {
+  constexpr std::uint64_t kEven = 0x5555'5555'5555'5555;
+  const std::uint64_t first = begins_escaped ? 1 : 0, runs = backslashes & ~first;
+  const std::uint64_t odd_runs = runs & (runs + (runs & ~(runs << 1) & kEven));
+  return (runs & (odd_runs ^ kEven)) << 1 | first;
+}
+
 // Returns a mask of the bytes inside strings: from each opening quote up to its closing quote.
 inline std::uint64_t between_quotes(std::uint64_t quotes) {
 #pragma GCC unroll 6
@@ -75,9 +85,7 @@ std::size_t behind_container(std::string_view text, std::size_t at) {
   bool begins_escaped = false, begins_in_string = false;
   for (; at < text.size(); at += Marks::kBytes) {
     const Marks marks = marks_at(text, at);
-    std::uint64_t escaped = begins_escaped ? 1 : 0;
-    for (std::uint64_t left = marks.backslashes; left != 0; left &= left - 1)
-      escaped |= (left & -left & ~escaped) << 1;
+    const std::uint64_t escaped = escaped_bytes(marks.backslashes, begins_escaped);
     begins_escaped = (marks.backslashes & ~escaped) >> 63 != 0;
     const std::uint64_t strings = between_quotes((marks.quotes & ~escaped) ^ (begins_in_string ? 1 : 0));
     begins_in_string = strings >> 63 != 0;
