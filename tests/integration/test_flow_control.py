@@ -1,5 +1,6 @@
 """FlowSchemas and priority levels decide which requests run, wait or get 429."""
 import concurrent.futures
+import itertools
 import time
 
 from backends import *
@@ -123,6 +124,31 @@ def test_concurrent_small_patches_of_large_objects_all_succeed(s):
     for number, writer in enumerate(writers):
         writer.request("PATCH", f"{MAPS}/m{number}", json.dumps({"metadata": {"labels": {"a": "b"}}}), headers)
     equal({writer.getresponse().status for writer in writers}, {200}, "the patches that have waited for each other")
+
+
+def test_tiny_patches_of_a_large_object_cost_its_size(s):
+    bob, jane = (user(s, name, RULE) for name in ("bob", "jane"))
+    s.put_map("large", {"v": "x" * 1_000_000})
+    s.put_map("small", {})
+    headers = {"Content-Type": "application/merge-patch+json", "Accept": "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}
+    numbers = itertools.count()
+
+    def change(path, context, connection=None):
+        return s.call("PATCH", f"{MAPS}/{path}", {"data": {"n": str(next(numbers))}}, headers, context, connection)
+
+    # With this timeout, a write that would have to wait is refused.
+    connection, began = s.connect(bob), time.monotonic()
+    while (answer := change("large?timeout=100ms", bob, connection)).status == 200:
+        megabytes, seconds = next(numbers) // 2, time.monotonic() - began
+        check(megabytes < 20 + 5 * seconds, f"one user has stored {megabytes} MB in {seconds:.1f} s")
+        if seconds > 10:
+            return  # a sanitizer makes the server slower than the limit
+    equal((answer.status, answer.headers["Retry-After"]), (429, "1"), "a write that cannot wait")
+    equal([change(f"{name}?timeout=100ms", context).status for name, context in (("small", bob), ("large", jane), ("large", None))],
+          [200] * 3, "small objects, and other users")
+    began = time.monotonic()
+    equal([change("large", bob, connection).status for _ in range(4)], [200] * 4, "writes that wait")
+    check(time.monotonic() - began > 0.2, "the writes have waited")
 
 
 def test_a_flood_of_lists_waits_and_delays_nothing_else(s):

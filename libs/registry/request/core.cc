@@ -3,6 +3,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/flow/flow_control.h"
+#include "libs/registry/flow/write_pacer.h"
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/read/watch_router.h"
 #include "libs/registry/write/admission.h"
@@ -20,6 +21,7 @@ Core::Core(store::Store& store_in, Options options_in)
       watch_router(std::make_shared<WatchRouter>(store)),
       extensions(std::make_shared<ExtensionApis>()),
       node_relations(std::make_shared<NodeRelations>(store)),
-      flow_control(std::make_shared<FlowControl>()) {}
+      flow_control(std::make_shared<FlowControl>()),
+      write_pacer(std::make_shared<WritePacer>()) {}
 
 }  // namespace coxswain::registry

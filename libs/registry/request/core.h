@@ -32,6 +32,7 @@ class FlowControl;
 class NodeRelations;
 class ParseShares;
 class WatchRouter;
+class WritePacer;
 
 // Constant after construction except for the atomics; thread-safe.
 struct Core {
@@ -67,6 +68,7 @@ struct Core {
   const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
   const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h
   const std::shared_ptr<FlowControl> flow_control;      // see flow/flow_control.h
+  const std::shared_ptr<WritePacer> write_pacer;        // see flow/write_pacer.h
 };
 
 }  // namespace coxswain::registry

@@ -8,6 +8,7 @@
 #include "libs/http/chunks.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/flow/flow_control.h"
+#include "libs/registry/flow/write_pacer.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/deadline.h"
@@ -237,6 +238,19 @@ void give_way_if_one_of_many(const Call& call) {
   if (call.on_worker && call.ticket != nullptr && call.ticket->list != nullptr &&
       call.ticket->control->is_one_of_many(*call.ticket->list))
     std::this_thread::yield();
+}
+
+api::ApiResult<std::int64_t> charge_stored_bytes(const Call& call, std::size_t bytes) {
+  // Operators install many large definitions at once, and only trusted users may do that.
+  if (call.ticket == nullptr || call.ticket->control == nullptr ||
+      call.info.group == "apiextensions.k8s.io" ||
+      payer_of_request(call.request()).rank == http::Rank::kControlPlane)
+    return 0;
+  const std::optional<std::int64_t> wait_ms =
+      call.core.write_pacer->charge(call.payer, bytes, longest_wait_ms(call), call.core.clock.now_ms());
+  if (wait_ms) return *wait_ms;
+  return api::too_many_requests(
+      "Too many requests, please try again later. You are changing large objects too often.", 1);
 }
 
 void leave_seats(const Call& call) {

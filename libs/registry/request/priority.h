@@ -25,6 +25,9 @@ bool is_list_of_flood(const Call& call);
 // If the user has many open lists, lets other threads use the processor first. Call it without holding a
 // lock.
 void give_way_if_one_of_many(const Call& call);
+// Charges the sender of a write for storing large objects (flow/write_pacer.h). Returns the milliseconds that
+// the write must wait, or 429.
+api::ApiResult<std::int64_t> charge_stored_bytes(const Call& call, std::size_t bytes);
 void add_priority_headers(const Call& call, http::Headers& headers);
 
 }  // namespace coxswain::registry

@@ -5,12 +5,14 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/flow/write_pacer.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/history/history.h"
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/payer.h"
+#include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
@@ -74,6 +76,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   QuotaHolds quota_holds;
   std::int64_t quota_pause_ms = kFirstQuotaPauseMs;
+  std::size_t paid_bytes = WritePacer::kFreeBytes;  // this write may store an object of this size
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
@@ -214,6 +217,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!planned.ok() || *planned) pipelined.reset();
     if (!planned.ok()) return end(planned.error());
     if (*planned) return end(std::move(**planned));
+    if (const api::ApiResult<std::int64_t> wait_ms = pay_for(*attempt); !wait_ms.ok() || *wait_ms > 0) {
+      pipelined.reset();
+      if (!wait_ms.ok()) return end(wait_ms.error());
+      call->on_worker = true;  // see resume()
+      return run_again_after(*wait_ms);
+    }
     if (pipelined != nullptr) {
       turn.reset();
       return pipelined->commit(std::move(attempt->txn), on_commit(attempt));
@@ -230,12 +239,24 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   // The controller-manager publishes a new limit before it counts the usage. Clients do not expect to be
   // refused during that moment, because Kubernetes publishes both together.
-  void wait_for_count() {
+  void wait_for_count() { run_again_after(std::exchange(quota_pause_ms, 2 * quota_pause_ms)); }
+
+  void run_again_after(std::int64_t wait_ms) {
     release_shared();
     large_turn.reset();
     object_turn.reset();
-    call->exchange->post(std::exchange(quota_pause_ms, 2 * quota_pause_ms),
-                         [self = shared_from_this()] { self->run_in_turn(); });
+    call->exchange->post(wait_ms, [self = shared_from_this()] { self->run_in_turn(); });
+  }
+
+  // Returns how long the write must wait. Later attempts pay only if the object has grown meanwhile. A
+  // removal is free, because each object has only one.
+  api::ApiResult<std::int64_t> pay_for(const Attempt& attempt) {
+    const std::size_t bytes = attempt.txn.ops.front().value.size();
+    if (bytes <= paid_bytes || attempt.removes) return 0;
+    const std::size_t unpaid = bytes - paid_bytes;
+    // With this margin, a write does not queue up again because another one has added a few bytes.
+    paid_bytes = bytes + WritePacer::kFreeBytes;
+    return charge_stored_bytes(*call, unpaid);
   }
 
   bool keeps_losing() const { return kAttempts - attempts_left >= kConflictsBeforeLock; }
