@@ -146,6 +146,9 @@ def test_tiny_patches_of_a_large_object_cost_its_size(s):
     equal((answer.status, answer.headers["Retry-After"]), (429, "1"), "a write that cannot wait")
     equal([change(f"{name}?timeout=100ms", context).status for name, context in (("small", bob), ("large", jane), ("large", None))],
           [200] * 3, "small objects, and other users")
+    s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "elsewhere"}})
+    large = {"metadata": {"name": "large"}, "data": {"v": "x" * 1_000_000}}
+    equal(s.call("POST", "/api/v1/namespaces/elsewhere/configmaps?timeout=400ms", large, context=bob).status, 201, "another namespace")
     began = time.monotonic()
     equal([change("large", bob, connection).status for _ in range(4)], [200] * 4, "writes that wait")
     check(time.monotonic() - began > 0.2, "the writes have waited")

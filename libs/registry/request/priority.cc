@@ -246,8 +246,9 @@ api::ApiResult<std::int64_t> charge_stored_bytes(const Call& call, std::size_t b
       call.info.group == "apiextensions.k8s.io" ||
       payer_of_request(call.request()).rank == http::Rank::kControlPlane)
     return 0;
-  const std::optional<std::int64_t> wait_ms =
-      call.core.write_pacer->charge(call.payer, bytes, longest_wait_ms(call), call.core.clock.now_ms());
+  // Kubelets and operators write for many tenants, and one tenant's objects must not delay those of another.
+  const std::optional<std::int64_t> wait_ms = call.core.write_pacer->charge(
+      call.info.ns + "/" + call.payer, bytes, longest_wait_ms(call), call.core.clock.now_ms());
   if (wait_ms) return *wait_ms;
   return api::too_many_requests(
       "Too many requests, please try again later. You are changing large objects too often.", 1);
