@@ -1,6 +1,7 @@
 """FlowSchemas and priority levels decide which requests run, wait or get 429."""
 import concurrent.futures
 import itertools
+import json
 import time
 
 from backends import *
@@ -152,6 +153,28 @@ def test_tiny_patches_of_a_large_object_cost_its_size(s):
     began = time.monotonic()
     equal([change("large", bob, connection).status for _ in range(4)], [200] * 4, "writes that wait")
     check(time.monotonic() - began > 0.2, "the writes have waited")
+
+
+def test_only_a_few_writes_may_wait_for_their_rate(s):
+    bob = user(s, "bob", RULE)
+    large = {"metadata": {"name": "large", "finalizers": ["example.com/keep"]}, "data": {"v": "x" * 1_000_000}}
+    created(s, MAPS, large)
+
+    def send(name, size):
+        connection = s.connect(bob)
+        connection.request("POST", MAPS, json.dumps({"metadata": {"name": name}, "data": {"v": "x" * size}}), {"Content-Type": "application/json"})
+        return connection
+
+    debts = [send(f"debt-{number}", 1_000_000) for number in range(50)]
+    began = time.monotonic()
+    probe = {"metadata": {"generateName": "probe-"}, "data": {"v": "x" * 10_000}}
+    wait_until("the writes must wait for seconds", 30, lambda: s.call("POST", f"{MAPS}?timeout=1s", probe, context=bob).status == 429)
+    waiting = [send(f"waits-{number}", 10_000) for number in range(100)]
+    equal(s.call("DELETE", f"{MAPS}/large?timeout=1s", context=bob).status, 200, "the beginning of a deletion")
+    if time.monotonic() - began < 4:  # on a slow machine, the debt is paid by now
+        check(429 in {connection.getresponse().status for connection in waiting[70:]}, "all 150 writes were allowed to wait")
+    for connection in debts + waiting:
+        connection.close()
 
 
 def test_a_flood_of_lists_waits_and_delays_nothing_else(s):

@@ -11,7 +11,7 @@ constexpr std::int64_t us_to_store(std::size_t bytes) {
 
 }  // namespace
 
-std::optional<std::int64_t> WritePacer::charge(const std::string& user, std::size_t bytes,
+std::optional<std::int64_t> WritePacer::charge(const std::string& account, std::size_t bytes,
                                                std::int64_t most_wait_ms, std::int64_t now_ms) {
   constexpr std::int64_t kBurstUs = us_to_store(kBurstBytes);
   const std::int64_t now_us = now_ms * 1000;
@@ -20,7 +20,7 @@ std::optional<std::int64_t> WritePacer::charge(const std::string& user, std::siz
     std::erase_if(paid_until_us_, [now_us](const auto& each) { return each.second <= now_us; });
     next_cleaning_us_ = now_us + kBurstUs;
   }
-  std::int64_t& paid_until_us = paid_until_us_[user];
+  std::int64_t& paid_until_us = paid_until_us_[account];
   const std::int64_t until_us = std::max(paid_until_us, now_us) + us_to_store(bytes);
   const std::int64_t wait_ms = std::max<std::int64_t>(0, until_us - kBurstUs - now_us) / 1000;
   if (wait_ms > most_wait_ms) return std::nullopt;

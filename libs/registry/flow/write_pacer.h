@@ -1,6 +1,6 @@
-// Limits how fast each user stores large objects (decision 0114). Every watcher of a kind must read each new
-// version whole, however small the patch was, and a daemon that falls behind delays all users. Times are
-// milliseconds of one clock. Thread-safe.
+// Limits how fast each account, which is a user in one namespace, stores large objects (decision 0114). Every
+// watcher of a kind must read each new version whole, however small the patch was, and a daemon that falls
+// behind delays all users. Times are milliseconds of one clock. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -15,18 +15,19 @@ namespace coxswain::registry {
 
 class WritePacer {
  public:
-  // The first kFreeBytes of each object cost nothing. After a pause, a user may store kBurstBytes at once.
+  // The first kFreeBytes of each object cost nothing. After a pause, an account may store kBurstBytes at
+  // once.
   static constexpr std::size_t kFreeBytes = 8 << 10, kBytesPerSecond = 4 << 20, kBurstBytes = 16 << 20;
 
-  // Charges the user, and returns how long its write must wait. Returns nothing, and charges nothing, if that
-  // would be longer than `most_wait_ms`.
-  std::optional<std::int64_t> charge(const std::string& user, std::size_t bytes, std::int64_t most_wait_ms,
+  // Charges the account, and returns how long its write must wait. Returns nothing, and charges nothing, if
+  // that would be longer than `most_wait_ms`.
+  std::optional<std::int64_t> charge(const std::string& account, std::size_t bytes, std::int64_t most_wait_ms,
                                      std::int64_t now_ms);
 
  private:
   std::mutex mutex_;
   // guarded by mutex_
-  TextMap<std::int64_t> paid_until_us_;  // by user: when the rate has caught up with the user's writes
+  TextMap<std::int64_t> paid_until_us_;  // by account: when the rate has caught up with its writes
   std::int64_t next_cleaning_us_ = 0;
 };
 

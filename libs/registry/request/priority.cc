@@ -240,18 +240,24 @@ void give_way_if_one_of_many(const Call& call) {
     std::this_thread::yield();
 }
 
-api::ApiResult<std::int64_t> charge_stored_bytes(const Call& call, std::size_t bytes) {
+api::ApiResult<WritePause> charge_stored_bytes(const Call& call, std::size_t bytes) {
   // Operators install many large definitions at once, and only trusted users may do that.
   if (call.ticket == nullptr || call.ticket->control == nullptr ||
       call.info.group == "apiextensions.k8s.io" ||
       payer_of_request(call.request()).rank == http::Rank::kControlPlane)
-    return 0;
+    return WritePause();
   // Kubelets and operators write for many tenants, and one tenant's objects must not delay those of another.
+  const std::string account = call.info.ns + "/" + call.payer;
+  UserPlaces::Place place = call.core.paced_write_places.take(account);
   const std::optional<std::int64_t> wait_ms = call.core.write_pacer->charge(
-      call.info.ns + "/" + call.payer, bytes, longest_wait_ms(call), call.core.clock.now_ms());
-  if (wait_ms) return *wait_ms;
-  return api::too_many_requests(
-      "Too many requests, please try again later. You are changing large objects too often.", 1);
+      account, bytes, place == nullptr ? 0 : longest_wait_ms(call), call.core.clock.now_ms());
+  if (!wait_ms)
+    return api::too_many_requests(
+        "Too many requests, please try again later. You are changing large objects too often.", 1);
+  if (*wait_ms == 0) return WritePause();
+  leave_seats(call);                // otherwise a user could hold all seats with writes that only wait
+  call.exchange->on_closed([] {});  // see take_seats()
+  return WritePause{*wait_ms, std::move(place)};
 }
 
 void leave_seats(const Call& call) {

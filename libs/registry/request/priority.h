@@ -25,9 +25,13 @@ bool is_list_of_flood(const Call& call);
 // If the user has many open lists, lets other threads use the processor first. Call it without holding a
 // lock.
 void give_way_if_one_of_many(const Call& call);
-// Charges the sender of a write for storing large objects (flow/write_pacer.h). Returns the milliseconds that
-// the write must wait, or 429.
-api::ApiResult<std::int64_t> charge_stored_bytes(const Call& call, std::size_t bytes);
+struct WritePause {
+  std::int64_t ms = 0;
+  UserPlaces::Place place;  // replaces the seats of the request, so keep it until the write ends
+};
+// Charges the sender of a write for storing large objects (flow/write_pacer.h). Returns how long the write
+// must wait, or 429.
+api::ApiResult<WritePause> charge_stored_bytes(const Call& call, std::size_t bytes);
 void add_priority_headers(const Call& call, http::Headers& headers);
 
 }  // namespace coxswain::registry

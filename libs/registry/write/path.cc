@@ -77,6 +77,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   QuotaHolds quota_holds;
   std::int64_t quota_pause_ms = kFirstQuotaPauseMs;
   std::size_t paid_bytes = WritePacer::kFreeBytes;  // this write may store an object of this size
+  UserPlaces::Place paced_place;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;         // the object's revision at the last webhook calls
@@ -217,11 +218,12 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!planned.ok() || *planned) pipelined.reset();
     if (!planned.ok()) return end(planned.error());
     if (*planned) return end(std::move(**planned));
-    if (const api::ApiResult<std::int64_t> wait_ms = pay_for(*attempt); !wait_ms.ok() || *wait_ms > 0) {
+    if (api::ApiResult<WritePause> pause = pay_for(*attempt); !pause.ok() || pause->ms > 0) {
       pipelined.reset();
-      if (!wait_ms.ok()) return end(wait_ms.error());
+      if (!pause.ok()) return end(pause.error());
+      paced_place = std::move(pause->place);
       call->on_worker = true;  // see resume()
-      return run_again_after(*wait_ms);
+      return run_again_after(pause->ms);
     }
     if (pipelined != nullptr) {
       turn.reset();
@@ -248,11 +250,14 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     call->exchange->post(wait_ms, [self = shared_from_this()] { self->run_in_turn(); });
   }
 
-  // Returns how long the write must wait. Later attempts pay only if the object has grown meanwhile. A
-  // removal is free, because each object has only one.
-  api::ApiResult<std::int64_t> pay_for(const Attempt& attempt) {
+  // Later attempts pay only if the object has grown meanwhile. The beginning of a deletion and the removal
+  // are free, because each object has only one of each.
+  api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
     const std::size_t bytes = attempt.txn.ops.front().value.size();
-    if (bytes <= paid_bytes || attempt.removes) return 0;
+    if (bytes <= paid_bytes || attempt.removes) return WritePause();
+    if (write.action == Action::kDelete &&
+        attempt.old.get_string_path({"metadata", "deletionTimestamp"}).empty())
+      return WritePause();
     const std::size_t unpaid = bytes - paid_bytes;
     // With this margin, a write does not queue up again because another one has added a few bytes.
     paid_bytes = bytes + WritePacer::kFreeBytes;

@@ -100,10 +100,11 @@ api::ApiResult<void> check_secret_names_account(const Call& call, const json::Va
             call.info.name)
       return {};
   }
-  return api::forbidden(
-      {"", "serviceaccounts"}, call.info.name,
+  const std::string why =
       "the controller-manager may request only a token that is bound to a token Secret of this "
-      "account: use another user, or a role that allows it to create Secrets");
+      "account: use another user, or a role that allows it to create Secrets";
+  warn_if_daemon(call, call.request(), why);
+  return api::forbidden({"", "serviceaccounts"}, call.info.name, why);
 }
 
 api::ApiResult<void> bind_to_pod(const Call& call, const json::Value& request, const json::Value& pod,
