@@ -212,7 +212,11 @@ def test_routine_writes_are_recorded_only_if_they_are_notable(s):
     kept = s.call("POST", f"{DEFAULT}/events", {"metadata": {"name": "kept", "finalizers": ["example.com/f"]}, "involvedObject": {"kind": "Node"}})
     equal(changes(kept), ("kubernetes-admin", 201, "finalizers"), "a new Event with a finalizer")
     event = {"metadata": {"name": "e", "annotations": {"a": "b"}}, "involvedObject": {"kind": "Node", "name": "n"}, "source": {"host": "n"}}
-    routine = [renewed, s.call("POST", f"{DEFAULT}/events", event, context=node), change(f"{DEFAULT}/events/e", {"count": 2}),
+    renewal = {"spec": {"holderIdentity": "n", "renewTime": "2027-01-01T00:00:00.000000Z"}}  # as the kubelet sends it
+    equal(changes(change(f"{leases}/n", {"spec": {"holderIdentity": "other"}})), (me, 200, "holderIdentity"), "a patched holder")
+    equal(changes(change(f"{leases}/n", renewal)), (me, 200, "holderIdentity"), "the first holder again")
+    renewal["spec"]["renewTime"] = "2027-01-01T00:00:10.000000Z"
+    routine = [renewed, change(f"{leases}/n", renewal), s.call("POST", f"{DEFAULT}/events", event, context=node), change(f"{DEFAULT}/events/e", {"count": 2}),
                change(status, {"metadata": {"labels": {"a": "b"}, "annotations": {}}, "status": {"phase": "Running"}}),
                change(f"{DEFAULT}/pods/missing/status", {"status": {}})]
     text = recorded_text(s)

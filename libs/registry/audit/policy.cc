@@ -37,7 +37,7 @@ rules:
   - group: authentication.k8s.io
   - group: authorization.k8s.io
 - level: None
-  verbs: [update]
+  verbs: [update, patch]
   userGroups: ["system:nodes", "system:serviceaccounts"]
   resources:
   - group: coordination.k8s.io

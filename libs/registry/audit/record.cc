@@ -177,7 +177,8 @@ AuditRecord::AuditRecord(const Call& call, const http::Request& head, const Acce
       clock_(call.core.clock),
       decision_(decision),
       has_object_(!access.resource.empty()),
-      is_frequent_(decision.is_routine || (access.group == "coordination.k8s.io" && access.verb == "update")),
+      is_frequent_(decision.is_routine || (access.group == "coordination.k8s.io" &&
+                                           (access.verb == "update" || access.verb == "patch"))),
       writes_event_(decision.is_routine && access.resource == "events" && !access.verb.starts_with("delete")),
       payer_(call.payer),
       class_(is_refusal ? AuditClass::kRefusal : audit_class_of(access)),

@@ -118,12 +118,17 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
     out.push_back(AddRule{"prerouting", packets + Rule{Verdict{Verdict::kDrop, ""}}});
   };
   const Rule from_elsewhere = arrives_at(kBridge, false) + arrives_at("lo", false);
-  // Other nodes masquerade their pods' traffic to addresses outside of the cluster's range. So a datagram
-  // from a remote pod to such an address is forged, and coxswain-dns would treat it as a pod's query. TCP is
-  // protected by its handshake.
-  drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
-       address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
-       connection_is_new());
+  // Other nodes masquerade their pods' traffic to addresses outside of the cluster's range. So a packet from
+  // a remote pod to such an address is forged, and coxswain-dns would treat it as a pod's query. The
+  // handshake of TCP is no protection against the node's router, which gets the replies to unused addresses.
+  const Rule is_forged = address_in(PacketField::kSourceAddress, options.cluster) +
+                         address_in(PacketField::kDestinationAddress, options.cluster, false) +
+                         from_elsewhere;
+  drop(protocol_is(IPPROTO_UDP) + is_forged + connection_is_new());
+  // SSH stays open, so that a pod range that overlaps the administrator's network can be corrected.
+  const Rule is_not_ssh{LoadField{PacketField::kDestinationPort, 0},
+                        Compare{Compare::kNotEqual, 0, big_endian_16(22)}};
+  drop(protocol_is(IPPROTO_TCP) + is_forged + packet_is_tcp_syn() + is_not_ssh);
   // A datagram with trailing bytes is invalid for conntrack, but its receiver accepts it. It would pass all
   // limits and translations, and the answer would count as a connection of the receiver. Invalid TCP segments
   // open no connection, and may be the end of a connection that conntrack has forgotten.

@@ -379,6 +379,29 @@ TEST_CASE("one pod cannot take all masquerade ports with SYNs and bare ACKs") {
   CHECK(flows < 400);
 }
 
+TEST_CASE("a router cannot connect to the node with the forged address of a remote pod") {
+  if (!own_network()) return;
+  const Network net;
+  const auto connects = [&net](const char* to, std::uint16_t port) {
+    const Descriptor listener(::socket(AF_INET, SOCK_STREAM, 0));
+    const sockaddr_in address = socket_address(to, port);
+    REQUIRE(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+    REQUIRE(::listen(listener.get(), 1) == 0);
+    const std::string addresses = address_bytes(kRemotePod) + address_bytes(to);
+    const std::string ip = bytes_of("45000028000000004006");
+    const std::string tcp =
+        bytes_of("9000") + netfilter::big_endian_16(port) + bytes_of("00000001000000005002ffff");
+    const std::string packet = ip + checksum(ip + addresses) + addresses + tcp +
+                               checksum(addresses + bytes_of("00060014") + tcp) + bytes_of("0000");
+    net.check_delivery(net.neighbour, kMachine, packet, false);  // waits until the node has handled it
+    const auto is_forged = [](const netfilter::Flow& flow) { return flow.source == parse_ipv4(kRemotePod); };
+    return netfilter::forget_flows(is_forged).value() > 0;
+  };
+  CHECK_FALSE(connects(kMachine, 653));
+  CHECK(connects(kBridgeAddress, 653));
+  CHECK(connects(kMachine, 22));
+}
+
 TEST_CASE("a neighbour cannot occupy masquerade ports with TCP segments in broadcast frames") {
   if (!own_network()) return;
   const Network net;
