@@ -55,9 +55,9 @@ struct Core {
   WorkerPool workers;
   SlowUsers slow_users;
   StreamThreads log_threads;
-  UserPlaces log_places{256, 64};
-  UserPlaces paced_write_places{4096, 64};  // for writes that wait for flow/write_pacer.h
-  UserPlaces relay_places{512, 128};        // slots for proxied requests, which run on log_threads
+  UserPlaces log_places{256, 60}, spare_log_places{256, 4};  // see take_place_for_stream()
+  UserPlaces paced_write_places{4096, 64};                   // for writes that wait for flow/write_pacer.h
+  UserPlaces relay_places{512, 128};  // slots for proxied requests, which run on log_threads
   WebhookCaller webhooks{store, parsed_objects, random};
   StreamThreads store_threads;                          // snapshots, hashes, compactions
   std::atomic<std::int64_t> store_tasks{0};             // the number of tasks on store_threads

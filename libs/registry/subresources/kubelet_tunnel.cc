@@ -75,7 +75,7 @@ api::ApiResult<void> start(const CallPtr& call, bool of_container, std::string p
   const std::string node = pod.get_string_path({"spec", "nodeName"});
   if (node.empty()) return api::bad_request("pod " + call->info.name + " does not have a host assigned");
   COX_ASSIGN_OR_RETURN(http::ClientOptions kubelet, find_kubelet(call->core, node));
-  UserPlaces::Place place = call->core.log_places.take(call->payer);
+  UserPlaces::Place place = take_place_for_stream(*call);
   if (place == nullptr)
     return api::too_many_requests("too many open connections to pods; try again when one has ended", 1);
   http::ClientRequest passed;

@@ -138,6 +138,16 @@ TEST_CASE("a user who follows many logs leaves slots for other users") {
   CHECK(status == 200);
 }
 
+TEST_CASE("a few users who follow many logs leave slots for other users") {
+  std::signal(SIGPIPE, SIG_IGN);
+  LogServers servers;
+  std::vector<std::shared_ptr<LocalExchange>> logs;
+  for (int i = 0; i < 5 * 64; ++i) logs.push_back(servers.follow("mallory-" + std::to_string(i % 5)));
+  CHECK(logs.back()->status() == 429);
+  logs.push_back(servers.follow("alice"));
+  CHECK(logs.back()->status() == 200);
+}
+
 TEST_CASE("the log of the only container needs no name, also when there are init containers") {
   std::signal(SIGPIPE, SIG_IGN);
   LogServers servers;

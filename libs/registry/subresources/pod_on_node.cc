@@ -67,6 +67,11 @@ api::ApiResult<http::ClientOptions> find_kubelet(Core& core, const std::string& 
   return kubelet_client_of(node, self, options.kubelet_client);
 }
 
+UserPlaces::Place take_place_for_stream(const Call& call) {
+  if (UserPlaces::Place place = call.core.log_places.take(call.payer)) return place;
+  return call.core.spare_log_places.take(call.payer);
+}
+
 api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& response) {
   constexpr std::size_t kMostBytes = 16 << 10;  // parsed JSON can take much more memory than its text
   const std::string why = utf8_repaired(trim(std::string_view(response.body).substr(0, kMostBytes)));

@@ -109,7 +109,7 @@ void handle(const CallPtr& call) {
   }
   api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, node_name);
   if (!kubelet.ok()) return respond_status(call, kubelet.error());
-  UserPlaces::Place place = call->core.log_places.take(call->payer);
+  UserPlaces::Place place = take_place_for_stream(*call);
   if (place == nullptr)
     return respond_status(
         call, api::too_many_requests("too many open log streams; try again when one has ended", 1));
