@@ -128,7 +128,10 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   // SSH stays open, so that a pod range that overlaps the administrator's network can be corrected.
   const Rule is_not_ssh{LoadField{PacketField::kDestinationPort, 0},
                         Compare{Compare::kNotEqual, 0, big_endian_16(22)}};
-  drop(protocol_is(IPPROTO_TCP) + is_forged + packet_is_tcp_syn() + is_not_ssh);
+  // A remote pod accepts the node's own connections with a SYN that also has ACK, and that must pass.
+  const Rule lacks_ack{LoadField{PacketField::kTcpFlags, 0}, Bits{0, "\x10", std::string(1, '\0')},
+                       Compare{Compare::kEqual, 0, std::string(1, '\0')}};
+  drop(protocol_is(IPPROTO_TCP) + is_forged + packet_is_tcp_syn() + lacks_ack + is_not_ssh);
   // A datagram with trailing bytes is invalid for conntrack, but its receiver accepts it. It would pass all
   // limits and translations, and the answer would count as a connection of the receiver. Invalid TCP segments
   // open no connection, and may be the end of a connection that conntrack has forgotten.

@@ -402,6 +402,21 @@ TEST_CASE("a router cannot connect to the node with the forged address of a remo
   CHECK(connects(kMachine, 22));
 }
 
+TEST_CASE("the node connects to a remote pod, although packets from such addresses may be forged") {
+  if (!own_network()) return;
+  const Network net;
+  REQUIRE(shell("nsenter -t " + std::to_string(net.neighbour.process()) +
+                " -n sh -c 'ip link set lo up && ip addr add " + kRemotePod + "/32 dev lo'"));
+  const sockaddr_in address = socket_address(kRemotePod, 8080);
+  const Descriptor listener(socket_in(net.neighbour.process(), AF_INET, SOCK_STREAM));
+  REQUIRE(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+  REQUIRE(::listen(listener.get(), 1) == 0);
+  const Descriptor client(::socket(AF_INET, SOCK_STREAM, 0));
+  const timeval patience{.tv_sec = 10};
+  REQUIRE(::setsockopt(client.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience) == 0);
+  CHECK(::connect(client.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+}
+
 TEST_CASE("a neighbour cannot occupy masquerade ports with TCP segments in broadcast frames") {
   if (!own_network()) return;
   const Network net;
