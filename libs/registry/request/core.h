@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "libs/api/rules/pod_streams.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/threads/stream_threads.h"
 #include "libs/registry/admission/plugin.h"
@@ -55,8 +56,10 @@ struct Core {
   WorkerPool workers;
   SlowUsers slow_users;
   StreamThreads log_threads;
-  UserPlaces log_places{256, 60}, spare_log_places{256, 4};  // see take_place_for_stream()
-  UserPlaces paced_write_places{4096, 64};                   // for writes that wait for flow/write_pacer.h
+  // See take_place_for_stream().
+  UserPlaces log_places{api::kPodStreams, 60}, spare_log_places{api::kSparePodStreams, 4};
+  // For writes that wait for flow/write_pacer.h.
+  UserPlaces paced_write_places{4096, 64, UserPlaces::Holds::kNoDescriptor};
   UserPlaces relay_places{512, 128};  // slots for proxied requests, which run on log_threads
   WebhookCaller webhooks{store, parsed_objects, random};
   StreamThreads store_threads;                          // snapshots, hashes, compactions

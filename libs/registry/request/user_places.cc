@@ -12,8 +12,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Each slot stands for a connection to another server. File descriptors belong to the process, so this
-// counter covers the slots of all tables.
+// Counts the slots of all tables that stand for a connection to another server, because file descriptors
+// belong to the process.
 std::atomic<int> taken_in_process{0};
 
 int places_of_process() {
@@ -35,8 +35,12 @@ struct Counts {
 }  // namespace
 
 struct UserPlaces::Table {
-  Table(int all, int each) : total(all), share(std::min(each, most_in_process / 4)) {}
+  Table(int all, int each, Holds holds)
+      : holds_descriptor(holds == Holds::kDescriptor),
+        total(all),
+        share(holds_descriptor ? std::min(each, most_in_process / 4) : each) {}
   const int most_in_process = places_of_process();
+  const bool holds_descriptor;
   const int total;
   const int share;
   std::mutex mutex;
@@ -47,25 +51,26 @@ struct UserPlaces::Table {
   bool take(const std::string& user, const std::string& route) {
     const std::lock_guard lock(mutex);
     if (taken >= usable_part(total, user) || by_user.of(user) >= share) return false;
-    if (taken_in_process >= usable_part(most_in_process, user)) return false;
+    if (holds_descriptor && taken_in_process >= usable_part(most_in_process, user)) return false;
     if (!route.empty() && 2 * by_route.of(route) >= share) return false;
     int &of_user = by_user.all[user], &of_route = by_route.all[route];  // these can throw
     ++of_user;
     ++of_route;
-    ++taken_in_process;
+    if (holds_descriptor) ++taken_in_process;
     ++taken;
     return true;
   }
   void give(const std::string& user, const std::string& route) noexcept {
     const std::lock_guard lock(mutex);
-    --taken_in_process;
+    if (holds_descriptor) --taken_in_process;
     --taken;
     by_user.decrement(user);
     by_route.decrement(route);
   }
 };
 
-UserPlaces::UserPlaces(int total, int share) : table_(std::make_shared<Table>(total, share)) {}
+UserPlaces::UserPlaces(int total, int share, Holds holds)
+    : table_(std::make_shared<Table>(total, share, holds)) {}
 
 UserPlaces::Place UserPlaces::take(const std::string& user, const std::string& destination) {
   struct Taken {

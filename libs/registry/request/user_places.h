@@ -9,7 +9,9 @@ namespace coxswain::registry {
 
 class UserPlaces {
  public:
-  UserPlaces(int total, int share);
+  // All slots that stand for a connection to another server also share a limit for the whole process.
+  enum class Holds { kDescriptor, kNoDescriptor };
+  UserPlaces(int total, int share, Holds holds = Holds::kDescriptor);
   // A request slot. It is null if the user's limit is reached or no slot is free. The slot is freed when the
   // last copy is destroyed.
   using Place = std::shared_ptr<const void>;

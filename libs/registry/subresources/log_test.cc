@@ -1,4 +1,5 @@
 // Each open log takes a thread, and no user may take all of these threads.
+#include <climits>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
@@ -7,6 +8,7 @@
 #include <vector>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/descriptors.h"
 #include "libs/common/pki/identities.h"
 #include "libs/common/pki/pki.h"
 #include "libs/registry/request/user_places.h"
@@ -44,6 +46,8 @@ class LogServers {
             {500,
              {},
              {http::Chunk::of(R"({"kind":"Status","message":")" + std::string(900'000, 'x') + "\"}")}});
+      if (exchange->request().path.find("/busy/") != std::string::npos)
+        return exchange->respond({429, {}, {http::Chunk::literal("too many log streams\n")}});
       exchange->begin(200, {});
       exchange->write({http::Chunk::literal("line\n")});
       const std::lock_guard lock(mutex_);
@@ -115,6 +119,14 @@ TEST_CASE("slots for log streams are shared among users, and are released after 
   CHECK(places.take("a") != nullptr);
 }
 
+TEST_CASE("slots without a connection leave the descriptors to other tables") {
+  UserPlaces waiting(INT_MAX, INT_MAX, UserPlaces::Holds::kNoDescriptor), logs(1, 1);
+  std::vector<UserPlaces::Place> places(raise_descriptor_limit() / 8);
+  for (UserPlaces::Place& place : places) place = waiting.take("a");
+  CHECK(places.back() != nullptr);
+  CHECK(logs.take("b") != nullptr);
+}
+
 TEST_CASE("a user who follows many logs leaves slots for other users") {
   std::signal(SIGPIPE, SIG_IGN);  // daemons ignore it too, because clients may disconnect
   LogServers servers;
@@ -166,4 +178,11 @@ TEST_CASE("a long error response from a kubelet is truncated") {
   const auto refused = servers.follow("alice", "hostile");
   CHECK(refused->status() == 500);
   CHECK(refused->body().size() < 40'000);
+}
+
+TEST_CASE("a client may try again if the kubelet has no free slot") {
+  std::signal(SIGPIPE, SIG_IGN);
+  LogServers servers;
+  servers.add_pod("busy", "]");
+  CHECK(servers.follow("alice", "busy")->status() == 429);
 }

@@ -87,6 +87,7 @@ api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& res
     return status;
   }
   if (response.status == 404) return api::not_found({"", "pods"}, call.info.name);
+  if (response.status == 429) return api::too_many_requests(why, 1);
   return response.status < 500 ? api::bad_request(why) : api::internal_error(why);
 }
 

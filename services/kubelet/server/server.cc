@@ -9,6 +9,7 @@
 #include <thread>
 #include <utility>
 
+#include "libs/api/rules/pod_streams.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
@@ -29,7 +30,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::size_t kMaxStreams = 256;
+constexpr std::size_t kMaxStreams = api::kPodStreamsOfKubelet;
 constexpr std::int64_t kRefusedReviewMs = 1'000;
 constexpr std::size_t kMaxUsageReaders = 16;
 constexpr std::size_t kSearchesAtOnce = 2;  // concurrent searches of logs for a start time
