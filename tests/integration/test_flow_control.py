@@ -155,6 +155,47 @@ def test_tiny_patches_of_a_large_object_cost_its_size(s):
     check(time.monotonic() - began > 0.2, "the writes have waited")
 
 
+def test_small_objects_are_paced_while_the_controller_manager_lags(s):
+    bob, jane = (user(s, name, RULE) for name in ("bob", "jane"))
+    manager = s.tls(None)
+    manager.load_cert_chain(*issue(s, "/CN=system:kube-controller-manager", ca="client-ca"))
+    numbers, waiting = itertools.count(), []
+
+    def new_map(size):
+        return {"metadata": {"name": f"m{next(numbers)}"}, "data": {"v": "x" * size}}
+
+    def fall_behind(context, namespace):
+        maps = f"/api/v1/namespaces/{namespace}/configmaps"
+        watch = Watch(s, f"{maps}?watch=1", context=context)
+        connection = s.connect()
+        for _ in range(1200):
+            s.call("POST", maps, new_map(20_000), connection=connection)
+        for _ in range(1200):
+            watch.next()
+            time.sleep(0.002)
+        watch.close()
+
+    def create(context, size, timeout="1s"):
+        return s.call("POST", f"{MAPS}?timeout={timeout}", new_map(size), context=context).status
+
+    def use_up_rate():
+        """Returns when bob's writes must wait for more than 1.5 s, which is a quarter of the timeout."""
+        for _ in range(5):
+            for _ in range(30):
+                waiting.append(s.connect(bob))
+                waiting[-1].request("POST", MAPS, json.dumps(new_map(1_000_000)), {"Content-Type": "application/json"})
+            if create(bob, 10_000, "6s") == 429:
+                return
+        raise Skipped("the server is slower than the limit")
+
+    fall_behind(jane, "kube-public")
+    use_up_rate()
+    equal(create(bob, 100), 201, "a small object, although another user's watch has lagged")
+    fall_behind(manager, "kube-node-lease")
+    use_up_rate()
+    equal([create(bob, 100), create(jane, 100)], [429, 201], "small objects of the busy user and of another one")
+
+
 def test_only_a_few_writes_may_wait_for_their_rate(s):
     bob = user(s, "bob", RULE)
     large = {"metadata": {"name": "large", "finalizers": ["example.com/keep"]}, "data": {"v": "x" * 1_000_000}}
@@ -171,7 +212,10 @@ def test_only_a_few_writes_may_wait_for_their_rate(s):
     wait_until("the writes must wait for seconds", 30, lambda: s.call("POST", f"{MAPS}?timeout=1s", probe, context=bob).status == 429)
     waiting = [send(f"waits-{number}", 10_000) for number in range(100)]
     equal(s.call("DELETE", f"{MAPS}/large?timeout=1s", context=bob).status, 200, "the beginning of a deletion")
+    again = {s.call("DELETE", f"{MAPS}/large?timeout=1s&propagationPolicy={policy}", context=bob).status
+             for policy in ("Orphan", "Foreground", "Background")}
     if time.monotonic() - began < 4:  # on a slow machine, the debt is paid by now
+        check(429 in again, "further deletions that store the object are free")
         check(429 in {connection.getresponse().status for connection in waiting[70:]}, "all 150 writes were allowed to wait")
     for connection in debts + waiting:
         connection.close()

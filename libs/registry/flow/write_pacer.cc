@@ -11,6 +11,14 @@ constexpr std::int64_t us_to_store(std::size_t bytes) {
 
 }  // namespace
 
+void WritePacer::report_lag(std::int64_t lag_ms, std::int64_t now_ms) {
+  if (lag_ms >= kLagMs) strict_until_ms_.store(now_ms + kStrictMs, std::memory_order_relaxed);
+}
+
+std::size_t WritePacer::free_bytes(std::int64_t now_ms) const {
+  return now_ms < strict_until_ms_.load(std::memory_order_relaxed) ? 0 : kFreeBytes;
+}
+
 std::optional<std::int64_t> WritePacer::charge(const std::string& account, std::size_t bytes,
                                                std::int64_t most_wait_ms, std::int64_t now_ms) {
   constexpr std::int64_t kBurstUs = us_to_store(kBurstBytes);

@@ -3,6 +3,7 @@
 // behind delays all users. Times are milliseconds of one clock. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -18,6 +19,11 @@ class WritePacer {
   // The first kFreeBytes of each object cost nothing. After a pause, an account may store kBurstBytes at
   // once.
   static constexpr std::size_t kFreeBytes = 8 << 10, kBytesPerSecond = 4 << 20, kBurstBytes = 16 << 20;
+  // Once a watch of the controller-manager is kLagMs behind, no bytes are free for kStrictMs.
+  static constexpr std::int64_t kLagMs = 250, kStrictMs = 30'000;
+
+  void report_lag(std::int64_t lag_ms, std::int64_t now_ms);
+  std::size_t free_bytes(std::int64_t now_ms) const;  // of each object
 
   // Charges the account, and returns how long its write must wait. Returns nothing, and charges nothing, if
   // that would be longer than `most_wait_ms`.
@@ -25,6 +31,7 @@ class WritePacer {
                                      std::int64_t now_ms);
 
  private:
+  std::atomic<std::int64_t> strict_until_ms_{INT64_MIN};
   std::mutex mutex_;
   // guarded by mutex_
   TextMap<std::int64_t> paid_until_us_;  // by account: when the rate has caught up with its writes

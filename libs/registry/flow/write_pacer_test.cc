@@ -17,3 +17,13 @@ TEST_CASE("after a burst, a user stores large objects at a fixed rate") {
   // A long pause saves up only one burst.
   CHECK(pacer.charge("a", kBurst + kSecond, 2'000, 900'000) == 1'000);
 }
+
+TEST_CASE("no bytes are free for a while after the controller-manager has lagged") {
+  WritePacer pacer;
+  pacer.report_lag(WritePacer::kLagMs - 1, 1'000);
+  CHECK(pacer.free_bytes(1'000) == WritePacer::kFreeBytes);
+  pacer.report_lag(WritePacer::kLagMs, 2'000);
+  pacer.report_lag(0, 3'000);
+  CHECK(pacer.free_bytes(1'999 + WritePacer::kStrictMs) == 0);
+  CHECK(pacer.free_bytes(2'000 + WritePacer::kStrictMs) == WritePacer::kFreeBytes);
+}

@@ -7,6 +7,7 @@
 #include "libs/common/pki/identities.h"
 #include "libs/http/chunks.h"
 #include "libs/registry/custom/definition.h"
+#include "libs/registry/flow/write_pacer.h"
 #include "libs/registry/read/watch_access.h"
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
@@ -195,6 +196,9 @@ bool Watch::read_more() {
     fail(more.error().code == ErrorCode::kCompacted ? too_old() : status_of_store_error(more.error()));
     return false;
   }
+  if (*more && initial.ended() && call->payer == pki::kControllerManagerUser)
+    call->core.write_pacer->report_lag(lag.measure_ms(revision, call->core.store.revision(), ended_ms),
+                                       ended_ms);
   const bool is_costly = parsed_for_selector || searched_large_text;
   if (*more && (raw || cuts) && is_costly && initial.ended() && !initial_bookmark &&
       lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {

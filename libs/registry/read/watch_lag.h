@@ -12,14 +12,18 @@ class WatchLag {
  public:
   static constexpr std::int64_t kMostMs = 10'000;
 
-  // Whether the watch, which has sent all events up to `sent`, still lacks a revision that was the store's
-  // newest more than kMostMs ago.
-  bool is_too_long(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
+  // The watch has sent all events up to `sent`. Returns for how long it has lacked a revision that was the
+  // store's newest at an earlier call.
+  std::int64_t measure_ms(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
     if (sent >= goal_) {
       goal_ = newest;
       since_ms_ = now_ms;
     }
-    return now_ms - since_ms_ > kMostMs;
+    return now_ms - since_ms_;
+  }
+
+  bool is_too_long(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
+    return measure_ms(sent, newest, now_ms) > kMostMs;
   }
 
  private:

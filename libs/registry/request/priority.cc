@@ -247,13 +247,13 @@ api::ApiResult<WritePause> charge_stored_bytes(const Call& call, std::size_t byt
       payer_of_request(call.request()).rank == http::Rank::kControlPlane)
     return WritePause();
   // Kubelets and operators write for many tenants, and one tenant's objects must not delay those of another.
-  const std::string account = call.info.ns + "/" + call.payer;
+  const std::string account = call.payer + "/" + call.info.ns;
   UserPlaces::Place place = call.core.paced_write_places.take(account);
   const std::optional<std::int64_t> wait_ms = call.core.write_pacer->charge(
       account, bytes, place == nullptr ? 0 : longest_wait_ms(call), call.core.clock.now_ms());
   if (!wait_ms)
     return api::too_many_requests(
-        "Too many requests, please try again later. You are changing large objects too often.", 1);
+        "Too many requests, please try again later. You are changing objects too often for their size.", 1);
   if (*wait_ms == 0) return WritePause();
   leave_seats(call);                // otherwise a user could hold all seats with writes that only wait
   call.exchange->on_closed([] {});  // see take_seats()

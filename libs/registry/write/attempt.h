@@ -35,6 +35,7 @@ struct Attempt {
   store::EntryPtr current;          // the stored object; null for a new object
   json::Value old;                  // `current`, parsed and in its served form
   bool removes = false;             // this write removes the object
+  bool begins_deletion = false;     // this write gives the object its deletionTimestamp
   bool is_shown = false;            // webhooks and admission policies see this write
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   json::Value converted;            // the conversion webhook's result for storage, or null

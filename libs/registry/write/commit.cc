@@ -211,6 +211,8 @@ Outcome plan_update(Attempt& attempt) {
   }
   if (operation.object.find_path({"metadata", "deletionTimestamp"}) != nullptr) close_namespace(attempt);
   attempt.txn.deletes = advances_deletion(attempt.old, operation.object);
+  attempt.begins_deletion =
+      attempt.txn.deletes && attempt.old.find_path({"metadata", "deletionTimestamp"}) == nullptr;
   add_object(attempt.txn, std::string(attempt.current->key), attempt.current->mod_revision, Op::Type::kPut,
              std::move(encoded));
   return std::optional<Written>();

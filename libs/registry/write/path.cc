@@ -76,7 +76,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   QuotaHolds quota_holds;
   std::int64_t quota_pause_ms = kFirstQuotaPauseMs;
-  std::size_t paid_bytes = WritePacer::kFreeBytes;  // this write may store an object of this size
+  std::size_t paid_bytes = 0;  // this write may store an object of this size
   UserPlaces::Place paced_place;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
@@ -254,10 +254,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   // are free, because each object has only one of each.
   api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
     const std::size_t bytes = attempt.txn.ops.front().value.size();
-    if (bytes <= paid_bytes || attempt.removes) return WritePause();
-    if (write.action == Action::kDelete &&
-        attempt.old.get_string_path({"metadata", "deletionTimestamp"}).empty())
-      return WritePause();
+    paid_bytes = std::max(paid_bytes, call->core.write_pacer->free_bytes(call->core.clock.now_ms()));
+    if (bytes <= paid_bytes || attempt.removes || attempt.begins_deletion) return WritePause();
     const std::size_t unpaid = bytes - paid_bytes;
     // With this margin, a write does not queue up again because another one has added a few bytes.
     paid_bytes = bytes + WritePacer::kFreeBytes;
