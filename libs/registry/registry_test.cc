@@ -72,7 +72,7 @@ TEST_CASE("bad requests change nothing and say what is wrong") {
       {"POST", kMaps, "{", "application/json", 400, "JSON"},
       {"POST", kMaps, "a: [", "application/yaml", 400, "YAML"},
       {"POST", kMaps, "nope", "application/vnd.kubernetes.protobuf", 400, "protobuf"},
-      {"POST", kMaps, deep, "application/json", 400, "JSON"},
+      {"POST", kMaps, deep, "application/json", 400, "nested too deeply"},
       {"POST", kMaps, "{}", "text/html", 415, "application/json"},
       {"HEAD", kMaps, "", "", 405, "head is not supported"},
       {"HEAD", kMaps + "/a", "", "", 405, "head is not supported"},

@@ -221,7 +221,7 @@ def test_routine_writes_are_recorded_only_if_they_are_notable(s):
                change(f"{DEFAULT}/pods/missing/status", {"status": {}})]
     text = recorded_text(s)
     equal([(answer.status, answer.headers["Audit-Id"] in text) for answer in routine],
-          [(code, False) for code in (200, 201, 200, 200, 404)], "routine writes")
+          [(code, False) for code in (200, 200, 201, 200, 200, 404)], "routine writes")
     events_of(s, s.call("DELETE", f"{DEFAULT}/events/e"))
     events_of(s, s.call("DELETE", "/apis/events.k8s.io/v1/namespaces/default/events"))
     events_of(s, s.call("POST", f"{DEFAULT}/events", event, context=user(s, "alice", {"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]})), "refused.log")

@@ -118,11 +118,12 @@ TEST_CASE_METHOD(Routing, "routed watchers get each wanted event once and in ord
 
 TEST_CASE_METHOD(Routing, "a routed watcher sleeps through other events, also if they are compacted") {
   for (std::size_t i = 0; i < WatchRouter::kLeastWatchers; ++i) open("x");
+  open("z");  // only the router can wake this one, while the next one may read ahead of the router
   open("ab");
   for (LetterWatch& watch : watches) watch.read();
   for (int i = 0; i < 100; ++i) put("/a/1", "a");
-  const store::Revision wanted = put("/a/2", "ab");
-  REQUIRE(read_until([&] { return !watches.back().seen.empty(); }));
+  const store::Revision wanted = put("/a/2", "abz");
+  REQUIRE(read_until([&] { return !watches.back().seen.empty() && !watches.end()[-2].seen.empty(); }));
   CHECK(watches.back().seen == std::vector{wanted});
   const store::Revision last = put("/other", "x");
   REQUIRE(store->compact(last).ok());
