@@ -2,9 +2,12 @@
 // failed write gets its own queue key, and is retried with that key's back-off. Later rounds skip the write
 // until its object changes, so objects that cannot be written do not delay the others.
 //
+// A namespace may also use only 100 ms of a round, because the api-server paces the writes of its large
+// objects (decision 0114). Its other writes are left to the next round, which is requested at once.
+//
 //   ReconcileResult reconcile(const std::string& key) {
 //     if (key != kAll) return writes.retry(key);
-//     writes.begin_round();
+//     writes.begin_round(kAll);
 //     for (...) writes.write(client::key_of(*object), object->metadata.resourceVersion, [=] { ... });
 //   }
 #pragma once
@@ -24,11 +27,14 @@ class RoundWrites {
   // A Write may be called after its round has ended, so it must own its data.
   using Write = std::function<api::ApiResult<void>()>;
 
-  void use(WorkQueue& queue) { queue_ = &queue; }
+  void use(WorkQueue& queue, Clock& clock) {
+    queue_ = &queue;
+    clock_ = &clock;
+  }
   void request_round(const std::string& key) { queue_->add_after(key, 0); }
 
   // A failed write is retried only if the latest round has requested it, and with that round's content.
-  void begin_round();
+  void begin_round(std::string round_key);
   // Returns true if the write succeeded now. `key` begins with "namespace/"; `version` is the object's
   // resourceVersion.
   bool write(const std::string& key, const std::string& version, Write write);
@@ -41,8 +47,14 @@ class RoundWrites {
     std::string version;
     Write write;  // empty if the latest round has not requested this write
   };
+  bool has_failed(const std::string& key, const std::string& version) const;
+  bool is_out_of_time(const std::string& key) const;
+
   WorkQueue* queue_ = nullptr;
-  std::map<std::string, Failed> failed_;  // each of these keys is in the queue
+  Clock* clock_ = nullptr;
+  std::string round_key_;
+  std::map<std::string, std::int64_t> spent_ms_;  // in this round, by namespace
+  std::map<std::string, Failed> failed_;          // each of these keys is in the queue
 };
 
 // Like build_controller(), for a reconciler with the member `RoundWrites writes`.
@@ -52,7 +64,7 @@ ControllerBuilder<Reconciler> build_round_controller(Context& context, std::stri
   ControllerOptions options{std::move(name), 1, {.backoff_min_ms = 1'000, .backoff_max_ms = 300'000}};
   auto loop =
       std::make_unique<ControllerLoop<Reconciler>>(std::move(options), std::make_shared<Reconciler>(context));
-  loop->reconciler().writes.use(loop->controller().queue());
+  loop->reconciler().writes.use(loop->controller().queue(), context.clock);
   return {std::move(loop), context.informers};
 }
 

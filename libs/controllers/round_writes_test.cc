@@ -9,11 +9,11 @@ TEST_CASE("a failed write of a round is tried again with back-off, or when its o
   RoundWrites writes;
   Controller controller(
       {"test", 1, {.backoff_min_ms = 10}}, [&](const std::string& key) { return writes.retry(key); }, clock);
-  writes.use(controller.queue());
+  writes.use(controller.queue(), clock);
   std::string tried;
   bool refused = true;
   const auto round = [&](const std::string& version, const std::string& text) {
-    writes.begin_round();
+    writes.begin_round("all");
     return writes.write("ns/a", version, [&, text]() -> api::ApiResult<void> {
       tried += text;
       if (refused) return api::bad_request("refused");
@@ -47,7 +47,7 @@ TEST_CASE("a failed write of a round is tried again with back-off, or when its o
     CHECK(tried == "abc");
   }
   SECTION("a round without the write does not end its back-off, but nothing is written for it") {
-    writes.begin_round();
+    writes.begin_round("all");
     CHECK(writes.waits("ns/a", "1"));
     pass(1);
     CHECK(tried == "ab");
@@ -55,6 +55,29 @@ TEST_CASE("a failed write of a round is tried again with back-off, or when its o
   CHECK_FALSE(writes.waits("ns/a", "1"));
   CHECK(controller.queue().idle());
   CHECK(controller.queue().failures("ns/a") == 0);
+}
+
+TEST_CASE("the slow writes of one namespace are left to later rounds") {
+  ManualClock clock;
+  WorkQueue queue({}, clock);
+  RoundWrites writes;
+  writes.use(queue, clock);
+  const auto write = [&](const std::string& key, std::int64_t ms) {
+    return writes.write(key, "1", [&]() -> api::ApiResult<void> {
+      clock.advance_ms(ms);
+      return {};
+    });
+  };
+  writes.begin_round("all");
+  CHECK(write("slow/a", 60));
+  CHECK(write("slow/b", 60));
+  CHECK(queue.size() == 0);
+  CHECK(writes.waits("slow/c", "1"));
+  CHECK_FALSE(write("slow/c", 60));
+  CHECK(write("other/a", 1));
+  CHECK(queue.size() == 1);
+  writes.begin_round("all");
+  CHECK(write("slow/c", 60));
 }
 
 }  // namespace coxswain::controllers

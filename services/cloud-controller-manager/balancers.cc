@@ -82,7 +82,7 @@ class Balancers {
   // A failed update of one Service does not delay the other Services.
   ReconcileResult reconcile(const std::string& key) {
     if (key != kAll) return writes.retry(key);
-    writes.begin_round();
+    writes.begin_round(kAll);
     std::vector<ServicePtr> services = services_.by_index(concerns_balancers, kAll);
     std::ranges::sort(services, {}, [](const ServicePtr& service) {
       return std::tie(service->metadata.creationTimestamp.unix_ms, service->metadata.uid);

@@ -91,7 +91,7 @@ class Ingresses {
 
  private:
   ReconcileResult run_round() {
-    writes.begin_round();
+    writes.begin_round(kAll);
     secrets_.begin_round(context_.clock.now_ms());
     retry_ = false;
     requests_ = 0;
