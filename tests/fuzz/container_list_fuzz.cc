@@ -1,5 +1,5 @@
 // Reads a hostile list of containers, at once and byte by byte. Both ways must give the same result, and any
-// valid JSON list must be read to its end.
+// valid JSON list must be read to its end. The text also serves as the description of one container.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -8,6 +8,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/common/json/json.h"
+#include "services/kubelet/runtime/docker/inspect.h"
 #include "services/kubelet/runtime/docker/list_reader.h"
 #include "tests/fuzz/grow.h"
 
@@ -43,6 +44,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Seen slow = read(text, 1);
   COX_CHECK(seen.containers == slow.containers && seen.bytes == slow.bytes && seen.complete == slow.complete);
   COX_CHECK(seen.bytes <= text.size());
+  CommandRemover remover;
+  remover.feed(text);
+  COX_CHECK(remover.text().size() <= text.size());
+  if (text.find(":[") == text.npos) COX_CHECK(remover.text() == text);
   const auto whole = json::parse(text);
   if (!whole.ok() || !whole->is_array()) return 0;
   for (const json::Value& item : whole->as_array())

@@ -5,7 +5,6 @@
 #include <functional>
 #include <mutex>
 #include <stop_token>
-#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -24,7 +23,6 @@
 #include "services/kubelet/pods/usage_meter.h"
 #include "services/kubelet/server/command_session.h"
 #include "services/kubelet/server/log_query.h"
-#include "services/kubelet/server/log_turns.h"
 #include "services/kubelet/server/port_forward.h"
 
 namespace coxswain::kubelet {
@@ -33,9 +31,6 @@ namespace {
 constexpr std::size_t kMaxStreams = api::kPodStreamsOfKubelet;
 constexpr std::int64_t kRefusedReviewMs = 1'000;
 constexpr std::size_t kMaxUsageReaders = 16;
-constexpr std::size_t kSearchesAtOnce = 2;  // concurrent searches of logs for a start time
-constexpr std::int64_t kMostSearchMs = 5'000;
-constexpr std::int64_t kStuckSearchMs = 120'000;  // how long a search without `follow` keeps its slot
 constexpr std::int64_t kFirstErrorMs = 500;       // how long a followed log waits for an early error
 constexpr std::size_t kMaxBodyBytes = 4096;       // no request here needs a body
 constexpr std::size_t kMaxQueuedBytes = 1 << 20;  // the limit per stream for a slow reader
@@ -273,37 +268,6 @@ class ServerImpl : public KubeletServer {
     return !exchange.closed();
   }
 
-  // Reads a log, and limits the concurrent searches for a start time. A search is over when the first bytes
-  // arrive, but with `follow` they may never come.
-  Result<void> read_logs(const std::string& pod, const std::string& id, const LogOptions& options,
-                         const std::function<bool(std::string_view)>& sink, const std::stop_token& stop) {
-    constexpr std::int64_t kShortTail = 1'000;  // the runtime searches for the start of a tail, too
-    if (options.since_unix_s <= 0 && options.tail <= kShortTail)
-      return runtime_.logs(id, options, sink, stop);
-    if (!searches_.enter(pod, stop)) return {};
-    std::once_flag once;
-    const auto found = [&] { std::call_once(once, [this] { searches_.leave(); }); };
-    std::jthread limit;
-    try {
-      limit = std::jthread(
-          [&, most_ms = options.follow ? kMostSearchMs : kStuckSearchMs](const std::stop_token& read) {
-            sleep_for_ms(most_ms, read);
-            found();
-          });
-    } catch (const std::system_error&) {  // no thread for the time limit, so the slot is released now
-      found();
-    }
-    const auto read = runtime_.logs(
-        id, options,
-        [&](std::string_view bytes) {
-          found();
-          return sink(bytes);
-        },
-        stop);
-    found();
-    return read;
-  }
-
   void stream_logs(const std::shared_ptr<http::Exchange>& exchange, const std::string& ns,
                    const std::string& pod, const std::string& container, const LogQuery& query) {
     const auto id = pods_.log_container(ns, pod, container, query.previous);
@@ -326,7 +290,7 @@ class ServerImpl : public KubeletServer {
       if (!has_room(*exchange) || !exchange->write({http::Chunk::of(std::string(bytes))})) return false;
       return query.limit_bytes < 0 || left > 0;
     };
-    const auto read = read_logs(ns + "/" + pod, *id, query.options, sink, ended.get_token());
+    const auto read = runtime_.logs(*id, query.options, sink, ended.get_token());
     if (!read.ok()) {
       bool answered = false;
       std::call_once(*once, [&] {
@@ -347,7 +311,6 @@ class ServerImpl : public KubeletServer {
   Runtime& runtime_;
   std::atomic<std::size_t> forwarded_connections_ = 0;
   std::stop_source stop_;
-  LogTurns searches_{kSearchesAtOnce};
   StreamThreads streams_;
   std::string node_name_;
   UsageMeter meter_;

@@ -116,23 +116,6 @@ void start_container(FakeRuntime& runtime, const PodManager& pods) {
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
 }
 
-// Counts the concurrent searches for the first line of a log.
-struct SlowLogs : FakeRuntime {
-  using FakeRuntime::FakeRuntime;
-  Result<void> logs(const std::string&, const LogOptions& options,
-                    const std::function<bool(std::string_view)>& sink, std::stop_token stop) override {
-    most = std::max<int>(most, ++reading);
-    // The first search waits for the second, and then leaves time for a third search to start.
-    for (int i = 0; i < 12'000 && most < 2 && !stop.stop_requested(); ++i) sleep_for_ms(5, stop);
-    sleep_for_ms(50, stop);
-    --reading;
-    sink("line\n");
-    if (options.follow) sleep_for_ms(60'000, stop);
-    return {};
-  }
-  std::atomic<int> reading = 0, most = 0;
-};
-
 }  // namespace
 
 TEST_CASE("server: only the api-server's certificate is authorized") {
@@ -192,31 +175,6 @@ TEST_CASE("server: a log that cannot be read to its end does not look complete")
   CHECK(followed->body == at_once->body);
   runtime.text = "line\n";
   CHECK_FALSE(client->send(get("/containerLogs/default/db/c")).ok());
-}
-
-// The runtime must read all lines before the requested start time.
-TEST_CASE("server: only a few log requests with a start time are searched at once") {
-  SharedManualClock clock;
-  SlowLogs runtime(clock);
-  const Served served(runtime);
-  start_container(runtime, served.pods);
-
-  const auto client = served.client(kApiServer, "system:masters");
-  const std::string path = "/containerLogs/default/db/c?sinceSeconds=1";
-  std::vector<std::jthread> clients;
-  for (int i = 0; i < 4; ++i)  // these requests stay open during the whole test
-    clients.emplace_back([&](const std::stop_token& stop) {
-      (void)client->stream(
-          get(path + "&follow=true"), {}, [](std::string_view) { return true; }, stop);
-    });
-  std::atomic<int> answered = 0;
-  {
-    std::vector<std::jthread> others;
-    for (int i = 0; i < 8; ++i)
-      others.emplace_back([&] { answered += client->send(get(path)).value().body == "line\n"; });
-  }
-  CHECK(answered == 8);
-  CHECK(runtime.most == 2);
 }
 
 TEST_CASE("server: a client uses the streams of a command") {

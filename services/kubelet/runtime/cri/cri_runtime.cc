@@ -339,7 +339,7 @@ class CriRuntime : public Runtime {
                     const std::function<bool(std::string_view)>& sink, std::stop_token stop) override {
     COX_ASSIGN_OR_RETURN(const Described seen, look_at(id));
     const auto runs = [&] { return running_.has_process(id) || !has_ended(id).value_or(true); };
-    return read_log(logs_of(seen), options, runs, sink, stop);
+    return read_log(log_turns_, seen.pod_namespace, logs_of(seen), options, runs, sink, stop);
   }
 
   Result<std::optional<ImageInfo>> find_image(const std::string& reference) override {
@@ -572,6 +572,7 @@ class CriRuntime : public Runtime {
   const HiddenSandboxes hidden_;
   Images images_;
   Running running_;
+  LogTurns log_turns_;
   UserFiles user_files_;
   std::mutex mutex_;
   std::string name_;                // RuntimeInfo::name; guarded by mutex_

@@ -73,10 +73,12 @@ std::optional<LogRecord> parse_log_record(std::string_view line) {
                    std::string(line) + (words[2].starts_with('P') ? "" : "\n")};
 }
 
-Result<void> read_log(const std::string& folder, const LogOptions& options, const std::function<bool()>& runs,
+Result<void> read_log(LogTurns& turns, const std::string& pod_namespace, const std::string& folder,
+                      const LogOptions& options, const std::function<bool()>& runs,
                       const std::function<bool(std::string_view)>& sink, std::stop_token stop) {
   const auto open_after = [&](std::int64_t number) { return open_logs(folder, number); };
-  return read_log_files({parse_log_record, open_after, runs}, options, sink, std::move(stop));
+  return read_log_files({parse_log_record, open_after, runs, turns, pod_namespace}, options, sink,
+                        std::move(stop));
 }
 
 bool rotate_log(const std::string& folder, std::int64_t file_bytes) {

@@ -22,7 +22,8 @@ inline constexpr std::int64_t kLogFiles = 5;  // including the current file
 std::optional<LogRecord> parse_log_record(std::string_view line);  // pure
 
 // As Runtime::logs(). `runs` returns whether the container may still write.
-Result<void> read_log(const std::string& folder, const LogOptions& options, const std::function<bool()>& runs,
+Result<void> read_log(LogTurns& turns, const std::string& pod_namespace, const std::string& folder,
+                      const LogOptions& options, const std::function<bool()>& runs,
                       const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 
 // Renames the current file if it is full, and deletes the oldest ones. Returns true if there is no current

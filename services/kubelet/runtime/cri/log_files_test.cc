@@ -2,8 +2,10 @@
 
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -20,9 +22,10 @@ struct LogFolder {
   std::string read(const LogOptions& options, const std::function<bool()>& runs = nullptr) const {
     std::string out;
     const auto take = [&](std::string_view bytes) { return !(out += bytes).empty(); };
-    CHECK(read_log(path, options, runs, take, {}).ok());
+    CHECK(read_log(turns, "default", path, options, runs, take, {}).ok());
     return out;
   }
+  mutable LogTurns turns{1};
   std::string path = std::filesystem::temp_directory_path() / "coxswain-log-XXXXXX";
 };
 
@@ -76,4 +79,37 @@ TEST_CASE("a reader follows a log from file to file until the container ends") {
     return looks < 5;
   };
   CHECK(folder.read({.follow = true}, runs) == "1\n2\n3\n4\n5\n");
+}
+
+TEST_CASE("a reader works only in its turn, and has no turn while it waits for its client or for lines") {
+  const LogFolder folder;
+  folder.write("a");
+  std::stop_source stopped;
+  stopped.request_stop();
+  int free = 0, busy = 0;
+  const auto try_slot = [&] {
+    if (!folder.turns.enter("other", stopped.get_token())) return ++busy;
+    folder.turns.leave();
+    return ++free;
+  };
+  const LogOptions options = GENERATE(LogOptions{}, LogOptions{.tail = 0}, LogOptions{.since_unix_s = 9});
+  const auto runs = [&] { return try_slot() < 3; };
+  const auto take = [&](std::string_view) { return try_slot() > 0; };
+
+  REQUIRE(folder.turns.enter("other", {}));
+  std::atomic<bool> ended = false;
+  std::jthread reader([&] {
+    (void)read_log(folder.turns, "default", folder.path, options, nullptr, take, {});
+    ended = true;
+  });
+  while (folder.turns.waiting() == 0 && !ended) std::this_thread::yield();
+  CHECK_FALSE(ended);
+  folder.turns.leave();
+  reader.join();
+
+  LogOptions following = options;
+  following.follow = true;
+  CHECK(read_log(folder.turns, "default", folder.path, following, runs, take, {}).ok());
+  CHECK(free >= 3);
+  CHECK(busy == 0);
 }

@@ -4,16 +4,30 @@
 
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
+#include "services/kubelet/runtime/docker/inspect.h"
 
 namespace coxswain::kubelet {
+namespace {
+
+// What a session needs to know. It does not keep the whole description, because it may stay for days.
+struct AttachTarget {
+  bool runs = false, has_terminal = false;
+  std::string pod_namespace;
+};
+
+Result<AttachTarget> find_attach_target(const DockerClient& engine, const std::string& container) {
+  COX_ASSIGN_OR_RETURN(const json::Value state, inspect_container(engine, container));
+  const ObservedContainer seen = from_docker_inspect(state);
+  return AttachTarget{seen.state == RunState::kRunning, has_terminal(state), seen.pod_namespace};
+}
+
+}  // namespace
 
 Result<void> AttachSessions::run(const std::string& container, ProcessStreams& client, bool is_counted) {
   const std::string path = "/containers/" + container;
-  COX_ASSIGN_OR_RETURN(const json::Value state, engine_.call("GET", path + "/json"));
-  const ObservedContainer seen = from_docker_inspect(state);
-  if (seen.state != RunState::kRunning) return container_has_ended();
+  COX_ASSIGN_OR_RETURN(const AttachTarget seen, find_attach_target(engine_, container));
+  if (!seen.runs) return container_has_ended();
   if (is_counted) COX_RETURN_IF_ERROR(count(seen.pod_namespace, container));
-  const json::Value* terminal = state.find_path({"Config", "Tty"});
   const ProcessStreams::Wanted& wanted = client.wanted();
   http::ClientRequest request;
   request.method = "POST";
@@ -29,12 +43,10 @@ Result<void> AttachSessions::run(const std::string& container, ProcessStreams& c
     return tunnel.error();
   }
   // Docker never ends a session that has begun after the end of its container.
-  const auto later = engine_.call("GET", path + "/json");
-  const bool has_ended = later.ok() ? from_docker_inspect(*later).state != RunState::kRunning
-                                    : later.error().code == ErrorCode::kNotFound;
+  const auto later = find_attach_target(engine_, container);
+  const bool has_ended = later.ok() ? !later->runs : later.error().code == ErrorCode::kNotFound;
   const bool may_be_late = is_counted && (has_ended || !later.ok());
-  Result<void> passed = pass_streams(**tunnel, client, terminal && terminal->is_bool() && terminal->as_bool(),
-                                     resizer(engine_, path), has_ended);
+  Result<void> passed = pass_streams(**tunnel, client, seen.has_terminal, resizer(engine_, path), has_ended);
   if (may_be_late && !passed.ok()) {  // if Docker has ended the session, it has also released it
     const std::lock_guard lock(mutex_);
     counts_.add_late(seen.pod_namespace);

@@ -303,6 +303,11 @@ ObservedContainer from_docker_inspect(const json::Value& body) {
   return out;
 }
 
+bool has_terminal(const json::Value& inspected) {
+  const json::Value* config = json::object_at(inspected, "Config");
+  return config && config->get_bool("Tty");
+}
+
 ObservedContainer from_docker_summary(const json::Value& body) {
   ObservedContainer out;
   out.id = body.get_string("Id");

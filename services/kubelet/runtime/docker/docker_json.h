@@ -30,6 +30,7 @@ json::Value docker_update_body(const ContainerSize& size);
 void note_created_bytes(json::Value& body);
 std::size_t created_bytes(const json::Value& summary);
 ObservedContainer from_docker_inspect(const json::Value& body);
+bool has_terminal(const json::Value& inspected);
 ObservedContainer from_docker_summary(const json::Value& body);  // an item of /containers/json
 // A folder of the node with files that a container has written, or that its image has put into a volume.
 struct WrittenFolder {

@@ -23,9 +23,22 @@ std::optional<LogRecord> parse_docker_log_record(std::string_view line);
 // As LogFiles::open_after. A rotation renames `path` to "path.1", that one to "path.2", and so on.
 Result<std::deque<OpenLog>> open_docker_logs(const std::string& path, std::int64_t after);
 
-// As Runtime::logs(). It asks the Engine for the log if the kubelet cannot see Docker's folders, or if
-// an earlier kubelet has let Docker compress the files.
-Result<void> read_docker_log(const DockerClient& client, const std::string& id, const LogOptions& options,
-                             const std::function<bool(std::string_view)>& sink, std::stop_token stop);
+// Thread-safe.
+class DockerLogs {
+ public:
+  explicit DockerLogs(const DockerClient& client) : client_(client) {}
+
+  // As Runtime::logs(). It asks the Engine for the log if the kubelet cannot see Docker's folders, or if
+  // an earlier kubelet has let Docker compress the files.
+  Result<void> read(const std::string& id, const LogOptions& options,
+                    const std::function<bool(std::string_view)>& sink, std::stop_token stop);
+
+ private:
+  static constexpr std::size_t kSearchesAtOnce = 2;
+
+  const DockerClient& client_;
+  LogTurns chunks_;
+  LogTurns searches_{kSearchesAtOnce};  // in the Engine, for the first line of a request
+};
 
 }  // namespace coxswain::kubelet

@@ -2,9 +2,11 @@
 
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 
+#include "libs/common/base/sleep.h"
 #include "services/kubelet/runtime/docker/fake_engine.h"
 
 namespace coxswain::kubelet {
@@ -56,7 +58,10 @@ TEST_CASE("a follower gets each line once while Docker rotates its files") {
   std::string read;
   const auto open_after = [&](std::int64_t id) { return open_docker_logs(path, id); };
   const auto take = [&](std::string_view bytes) { return !(read += bytes).empty(); };
-  CHECK(read_log_files({parse_docker_log_record, open_after, runs}, {.follow = true}, take, {}).ok());
+  LogTurns turns;
+  CHECK(read_log_files({parse_docker_log_record, open_after, runs, turns, "default"}, {.follow = true}, take,
+                       {})
+            .ok());
   CHECK(read == "012345678910111213");
   std::filesystem::remove_all(folder);
 }
@@ -68,8 +73,32 @@ TEST_CASE("the Engine is asked for a log if the kubelet cannot see its folder") 
   });
   std::string read;
   const auto take = [&](std::string_view bytes) { return !(read += bytes).empty(); };
-  CHECK(read_docker_log(DockerClient::make(engine.path()).value(), "id", {}, take, {}).ok());
+  const DockerClient client = DockerClient::make(engine.path()).value();
+  CHECK(DockerLogs(client).read("id", {}, take, {}).ok());
   CHECK(read == "text");
+}
+
+TEST_CASE("the Engine searches only two logs for a start time at once") {
+  std::atomic<int> searching = 0, most = 0, answered = 0;
+  const auto answer = [&](const std::string& line, const std::string&) -> FakeEngine::Answer {
+    if (line.find("/logs?") == std::string::npos) return {200, R"({"Config":{"Tty":true}})"};
+    most = std::max<int>(most, ++searching);
+    // The first search waits for the second, and then leaves time for a third search to start.
+    for (int i = 0; i < 12'000 && most < 2; ++i) sleep_for_ms(5, {});
+    sleep_for_ms(50, {});
+    --searching;
+    return {200, "line\n"};
+  };
+  const FakeEngine engine(answer, FakeEngine::Serving::kAtOnce);
+  const DockerClient client = DockerClient::make(engine.path()).value();
+  DockerLogs logs(client);
+  const auto take = [&](std::string_view bytes) { return (answered += bytes == "line\n") > 0; };
+  std::vector<std::jthread> readers;
+  for (int i = 0; i < 8; ++i)
+    readers.emplace_back([&] { (void)logs.read("id", {.since_unix_s = 1}, take, {}); });
+  readers.clear();
+  CHECK(answered == 8);
+  CHECK(most == 2);
 }
 
 }  // namespace

@@ -24,6 +24,7 @@
 #include "services/kubelet/runtime/docker/docker_logs.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
 #include "services/kubelet/runtime/docker/image_list.h"
+#include "services/kubelet/runtime/docker/inspect.h"
 #include "services/kubelet/runtime/docker/list_reader.h"
 #include "services/kubelet/runtime/docker/network_turns.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
@@ -98,7 +99,7 @@ class DockerRuntime : public Runtime {
   }
 
   Result<ObservedContainer> inspect(const std::string& id) override {
-    COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/containers/" + id + "/json"));
+    COX_ASSIGN_OR_RETURN(const json::Value body, inspect_container(client_, id));
     ObservedContainer seen = from_docker_inspect(body);
     if (!named_by_kubelet(body.get_string("Name"), seen.pod_uid))
       return make_error(ErrorCode::kNotFound, "container " + id + " was not made by the kubelet");
@@ -163,7 +164,7 @@ class DockerRuntime : public Runtime {
   Result<void> stop_sandbox(const std::string& id) override {
     if (!may_deadlock()) return kill(id);
     constexpr std::int64_t kTimeoutMs = 5'000;  // the Engine does not answer while the sandbox's start hangs
-    const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kTimeoutMs);
+    const auto body = inspect_container(client_, id, kTimeoutMs);
     if (!body.ok() && body.error().code == ErrorCode::kNotFound) return {};
     const ObservedContainer sandbox = body.ok() ? from_docker_inspect(*body) : ObservedContainer();
     if (sandbox.state == RunState::kExited) return {};  // it has already left the network
@@ -205,7 +206,7 @@ class DockerRuntime : public Runtime {
   // The Engine's own "stop" is not used, because it waits until the container has ended. A program can block
   // the Engine (see earlier_command_has_begun()). Then this request gets no answer, and SIGKILL follows soon.
   Result<void> stop(const std::string& id) override {
-    const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
+    const auto body = inspect_container(client_, id, kSignalTimeoutMs);
     if (!body.ok() && body.error().code == ErrorCode::kNotFound) return {};
     if (!body.ok()) return body.error();
     const std::string own = body->get_string_path({"Config", "StopSignal"});  // may come from the image
@@ -307,7 +308,7 @@ class DockerRuntime : public Runtime {
 
   Result<void> logs(const std::string& id, const LogOptions& options,
                     const std::function<bool(std::string_view)>& sink, std::stop_token stop) override {
-    return read_docker_log(client_, id, options, sink, std::move(stop));
+    return logs_.read(id, options, sink, std::move(stop));
   }
 
   Result<std::optional<ImageInfo>> find_image(const std::string& reference) override {
@@ -450,8 +451,7 @@ class DockerRuntime : public Runtime {
     auto made = create_in_group("/containers/create?name=" + url_encode(name), body);
     if (made.ok()) return made->get_string("Id");
     if (made.error().code != ErrorCode::kConflict) return std::move(made).error();
-    COX_ASSIGN_OR_RETURN(const json::Value existing,
-                         client_.call("GET", "/containers/" + url_encode(name) + "/json"));
+    COX_ASSIGN_OR_RETURN(const json::Value existing, inspect_container(client_, url_encode(name)));
     return existing.get_string("Id");
   }
 
@@ -480,7 +480,7 @@ class DockerRuntime : public Runtime {
   // level of nested folders, so a very deep tree would exhaust its descriptors, and the container could never
   // be removed. The Engine deletes any files that remain.
   void clear_written(const std::string& id) {
-    const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
+    const auto body = inspect_container(client_, id, kSignalTimeoutMs);
     if (!body.ok()) return;
     const json::Value* state = body->find("State");
     if (state && state->get_bool("Running") && !kill(id).ok()) return;
@@ -539,8 +539,7 @@ class DockerRuntime : public Runtime {
 
   // The result of engine_mount(), or nullopt if the container names no user or has ended.
   Result<std::optional<std::string>> place_of_users(const std::string& container) {
-    COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/containers/" + container + "/json",
-                                                              nullptr, kSignalTimeoutMs));
+    COX_ASSIGN_OR_RETURN(const json::Value body, inspect_container(client_, container, kSignalTimeoutMs));
     const json::Value* state = body.find("State");
     if (!state || !state->get_bool("Running") || !names_user(body)) return std::optional<std::string>();
     COX_ASSIGN_OR_RETURN(std::string mount, engine_mount(container, body));
@@ -765,6 +764,7 @@ class DockerRuntime : public Runtime {
   UserFiles user_files_;
   ImageList image_list_;
   AttachSessions attaches_{client_};
+  DockerLogs logs_{client_};
   NetworkTurns network_turns_;
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;

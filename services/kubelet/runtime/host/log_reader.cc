@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <memory>
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/sleep.h"
@@ -29,32 +30,38 @@ std::string read_at(const OpenLog& log, std::int64_t from, std::int64_t bytes) {
   return out;
 }
 
-// Reads backwards, so the cost does not depend on the size of the skipped part.
-void skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
-  // Counts newlines from the end. The tail begins after the (records + 1)th newline.
-  std::int64_t ends = 0;
-  for (auto log = logs.rbegin(); log != logs.rend(); ++log) {
-    log->offset = log->size;
-    while (log->offset > 0 && ends <= records) {
-      const std::int64_t from = std::max<std::int64_t>(log->offset - kLogChunkBytes, 0);
-      const std::string chunk = read_at(*log, from, log->offset - from);
-      std::size_t at = chunk.size();
-      while (at > 0 && (chunk[at - 1] != '\n' || ++ends <= records)) --at;
-      log->offset = from + static_cast<std::int64_t>(at);
-    }
-  }
-}
-
 class LogReader {
  public:
-  LogReader(ParseLogRecord parse, const LogOptions& options,
+  LogReader(const LogFiles& files, const LogOptions& options,
             const std::function<bool(std::string_view)>& sink, std::stop_token stop)
-      : records_(parse, options),
+      : files_(files),
+        records_(files.parse, options),
         sink_(sink),
         stop_(std::move(stop)),
         deadline_ms_(options.timeout_ms > 0 ? system_clock().now_ms() + options.timeout_ms : 0) {}
 
   bool is_late() const { return deadline_ms_ != 0 && system_clock().now_ms() >= deadline_ms_; }
+
+  // Reads backwards, so the cost does not depend on the size of the skipped part. Returns false if reading
+  // must stop.
+  bool skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
+    // Counts newlines from the end. The tail begins after the (records + 1)th newline.
+    std::int64_t ends = 0;
+    for (auto log = logs.rbegin(); log != logs.rend(); ++log) {
+      log->offset = log->size;
+      while (log->offset > 0 && ends <= records) {
+        const std::int64_t from = std::max<std::int64_t>(log->offset - kLogChunkBytes, 0);
+        const std::string chunk = read_at(*log, from, log->offset - from);
+        std::size_t at = chunk.size();
+        const auto count = [&] {
+          while (at > 0 && (chunk[at - 1] != '\n' || ++ends <= records)) --at;
+        };
+        if (!in_turn(count) || must_stop()) return false;
+        log->offset = from + static_cast<std::int64_t>(at);
+      }
+    }
+    return true;
+  }
 
   // Only the last file stays in `logs`. Returns false if reading must stop.
   bool pass_on(std::deque<OpenLog>& logs) {
@@ -63,8 +70,9 @@ class LogReader {
         const std::string chunk = read_at(log, log.offset, std::min(kLogChunkBytes, log.size - log.offset));
         if (chunk.empty()) break;
         log.offset += static_cast<std::int64_t>(chunk.size());
-        const std::string text = records_.feed(chunk);
-        if ((!text.empty() && !sink_(text)) || stop_.stop_requested() || is_late()) return false;
+        std::string text;
+        if (!in_turn([&] { text = records_.feed(chunk); })) return false;
+        if ((!text.empty() && !sink_(text)) || must_stop()) return false;
       }
       if (logs.size() == 1) break;
       records_.end_file();
@@ -73,6 +81,19 @@ class LogReader {
   }
 
  private:
+  bool must_stop() const { return stop_.stop_requested() || is_late(); }
+
+  // Returns false if the reader was stopped while it waited.
+  bool in_turn(const std::function<void()>& work) {
+    if (!files_.turns.enter(files_.pod_namespace, stop_)) return false;
+    // The slot is also released if `work` runs out of memory.
+    const std::unique_ptr<LogTurns, void (*)(LogTurns*)> slot(&files_.turns,
+                                                              [](LogTurns* turns) { turns->leave(); });
+    work();
+    return true;
+  }
+
+  const LogFiles& files_;
   LogRecords records_;
   const std::function<bool(std::string_view)>& sink_;
   const std::stop_token stop_;
@@ -113,9 +134,9 @@ Result<void> read_log_files(const LogFiles& files, const LogOptions& options,
   bool goes_on = options.follow && files.runs();
   COX_ASSIGN_OR_RETURN(std::deque<OpenLog> logs, files.open_after(0));
   measure(logs);
-  if (options.tail >= 0) skip_to_tail(logs, options.tail);
-  LogReader reader(files.parse, options, sink, stop);
-  while (reader.pass_on(logs) && goes_on) {
+  LogReader reader(files, options, sink, stop);
+  const bool is_at_start = options.tail < 0 || reader.skip_to_tail(logs, options.tail);
+  while (is_at_start && reader.pass_on(logs) && goes_on) {
     goes_on = files.runs();
     COX_ASSIGN_OR_RETURN(std::deque<OpenLog> newer, files.open_after(logs.empty() ? 0 : logs.back().id));
     for (OpenLog& log : newer) logs.push_back(std::move(log));

@@ -11,6 +11,7 @@
 
 #include "libs/common/base/result.h"
 #include "libs/common/files/descriptor.h"
+#include "services/kubelet/runtime/host/log_turns.h"
 #include "services/kubelet/runtime/runtime.h"
 
 namespace coxswain::kubelet {
@@ -59,9 +60,12 @@ struct LogFiles {
   // Opens the files that are newer than the one with this id, or all files for 0. The oldest comes first.
   std::function<Result<std::deque<OpenLog>>(std::int64_t id)> open_after;
   std::function<bool()> runs;  // whether the container may still write
+  LogTurns& turns;
+  std::string pod_namespace;
 };
 
-// As Runtime::logs(). A stalled client holds only open files and one chunk.
+// As Runtime::logs(). A stalled client holds only open files and one chunk. Each chunk is
+// processed in a turn of its own, and a reader that waits for its client or for new lines has no turn.
 Result<void> read_log_files(const LogFiles& files, const LogOptions& options,
                             const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 

@@ -1,4 +1,4 @@
-#include "services/kubelet/server/log_turns.h"
+#include "services/kubelet/runtime/host/log_turns.h"
 
 #include <catch2/catch.hpp>
 
@@ -12,19 +12,19 @@
 
 using namespace coxswain::kubelet;
 
-TEST_CASE("pods take turns for their old logs") {
+TEST_CASE("namespaces take turns for their logs") {
   LogTurns turns(1);
   REQUIRE(turns.enter("other", {}));
   std::mutex mutex;
   std::vector<std::string> order;
   std::list<std::jthread> threads;
-  const auto ask = [&](const std::string& pod) {
+  const auto ask = [&](const std::string& ns) {
     const std::size_t before = turns.waiting();
-    threads.emplace_back([&, pod](std::stop_token stop) {
-      if (!turns.enter(pod, stop)) return;
+    threads.emplace_back([&, ns](std::stop_token stop) {
+      if (!turns.enter(ns, stop)) return;
       {
         const std::lock_guard lock(mutex);
-        order.push_back(pod);
+        order.push_back(ns);
       }
       turns.leave();
     });
