@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(coxswain VERSION 0.1.0 LANGUAGES C CXX)
 
 include(cmake/options.cmake)

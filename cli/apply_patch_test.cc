@@ -137,7 +137,7 @@ TEST_CASE("the last-applied annotation does not contain itself") {
   const json::Value once = cli::with_last_applied(doc(R"({"kind":"X","metadata":{"name":"a"}})"));
   const json::Value twice = cli::with_last_applied(once);
   const std::string text = twice.find_path({"metadata", "annotations", cli::kLastApplied})->as_string();
-  CHECK(text.find("last-applied") == std::string::npos);
+  CHECK(!text.contains("last-applied"));
   CHECK(text.back() == '\n');
 }
 

@@ -13,7 +13,7 @@ namespace {
 std::string colour_flag = "auto";
 
 bool is_listed(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 // Removes the first line from `text`, and returns it with its line break.

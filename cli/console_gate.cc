@@ -22,8 +22,7 @@ void keep_only_headers(http::Request& head, std::string_view names) {
 bool asks_for_console_file(const http::Request& head) {
   return head.method == "GET" && head.path.starts_with("/console/") &&
          head.path.find_first_not_of("abcdefghijklmnopqrstuvwxyz-./") == std::string::npos &&
-         head.path.find("..") == std::string::npos &&
-         http::find_header(head.headers, "Content-Length").empty() &&
+         !head.path.contains("..") && http::find_header(head.headers, "Content-Length").empty() &&
          http::find_header(head.headers, "Transfer-Encoding").empty();
 }
 

@@ -20,7 +20,7 @@ TEST_CASE("the reason for a pending deletion is reported") {
   };
   for (const Row& row : rows) {
     INFO(row.live);
-    CHECK(cli::why_still_there(*json::parse(row.live)).find(row.said) != std::string::npos);
+    CHECK(cli::why_still_there(*json::parse(row.live)).contains(row.said));
   }
-  CHECK(cli::why_still_there(*json::parse(rows[2].live)).find("finalizer") == std::string::npos);
+  CHECK(!cli::why_still_there(*json::parse(rows[2].live)).contains("finalizer"));
 }

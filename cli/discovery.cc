@@ -85,7 +85,7 @@ void add_kinds_of_version(client::ApiClient& client, const std::string& group, c
       client.raw("GET", (group.empty() ? "/api/" : "/apis/" + url_encode(group) + "/") + url_encode(version));
   if (!document.ok()) return;
   for (const json::Value& resource : json::list_at(*document, "resources")) {
-    if (resource.get_string("name").find('/') != std::string::npos) continue;  // a subresource
+    if (resource.get_string("name").contains('/')) continue;  // a subresource
     const auto list = [&](const char* name) { return json::strings_in(json::list_at(resource, name)); };
     const std::string kind = resource.get_string("kind"), singular = resource.get_string("singularName");
     kinds.push_back({group, version, kind, resource.get_string("name"),
@@ -200,7 +200,7 @@ std::vector<const ServedKind*> Discovery::category(std::string_view name) const 
     // find() returns the preferred version, so that no kind is listed twice.
     if (kind.has_verb("list") && contains(kind.categories, name)) {
       const ServedKind* preferred = find(kind.plural + (kind.group.empty() ? "" : "." + kind.group));
-      if (preferred != nullptr && std::ranges::find(out, preferred) == out.end()) out.push_back(preferred);
+      if (preferred != nullptr && !std::ranges::contains(out, preferred)) out.push_back(preferred);
     }
   }
   return out;
@@ -238,7 +238,7 @@ Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, s
                       "say which resource, for example `pods`, `pod NAME` or `deployment/NAME`");
   }
   std::vector<ObjectReference> targets;
-  if (words[0].find('/') != std::string::npos) {
+  if (words[0].contains('/')) {
     for (const std::string& word : words) {
       const std::size_t slash = word.find('/');
       if (slash == std::string::npos || !is_object_name(word.substr(slash + 1))) {
@@ -262,7 +262,7 @@ Result<std::vector<ObjectReference>> parse_targets(const Discovery& discovery, s
     if (members.empty()) members = {discovery.find(name)};
     if (members[0] == nullptr) return unknown_kind(discovery, name);
     for (const ServedKind* kind : members)
-      if (std::ranges::find(kinds, kind) == kinds.end()) kinds.push_back(kind);
+      if (!std::ranges::contains(kinds, kind)) kinds.push_back(kind);
   }
   for (const ServedKind* kind : kinds) {
     if (words.size() == 1) targets.push_back({kind, std::string(ns), "", ""});

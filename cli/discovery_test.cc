@@ -40,12 +40,12 @@ TEST_CASE("a mistyped kind gets a suggestion if a similar kind exists") {
   const auto message = [&](const char* name) {
     return cli::parse_targets(discovery, "d", {name}).error().message;
   };
-  CHECK(message("pdos").find("did you mean \"pods\"?") != std::string::npos);
-  CHECK(message("deploymnet/web").find("did you mean \"deployment\"?") != std::string::npos);
-  CHECK(message("Depoyments").find("did you mean \"deployments\"?") != std::string::npos);
+  CHECK(message("pdos").contains("did you mean \"pods\"?"));
+  CHECK(message("deploymnet/web").contains("did you mean \"deployment\"?"));
+  CHECK(message("Depoyments").contains("did you mean \"deployments\"?"));
   for (const char* far : {"zz", "certificates", ""}) {
     INFO(far);
-    CHECK(message(far).find("did you mean") == std::string::npos);
+    CHECK(!message(far).contains("did you mean"));
   }
 }
 
@@ -69,12 +69,12 @@ TEST_CASE("the server says why it lacks a kind of Kubernetes") {
   CHECK(discovery.why_missing("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolice").empty());
   CHECK(cli::parse_targets(discovery, "d", {"validatingadmissionpolices"})
             .error()
-            .message.find("api-resources") != std::string::npos);
+            .message.contains("api-resources"));
   CHECK(asked.empty());
   discovery.set_ask([](const std::string&) { return "the server could not find the requested resource"; });
   CHECK(cli::parse_targets(discovery, "d", {"validatingadmissionpolicies"})
             .error()
-            .message.find("api-resources") != std::string::npos);
+            .message.contains("api-resources"));
 }
 
 TEST_CASE("command-line targets are parsed into object references") {

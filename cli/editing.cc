@@ -43,7 +43,7 @@ std::string without_header(std::string text, const std::string& header) {
   for (std::size_t end; (end = text.find('\n', start)) != text.npos; start = end + 1) {
     std::string line = text.substr(start, end - start);
     if (line.ends_with('\r')) line.pop_back();
-    if (!line.starts_with('#') || ("\n" + header).find("\n" + line + "\n") == text.npos) break;
+    if (!line.starts_with('#') || !("\n" + header).contains("\n" + line + "\n")) break;
   }
   return text.substr(start);
 }

@@ -33,7 +33,7 @@ class Explainer {
   // `above` has the schemas that enclose this one. Some schemas contain themselves several times, and their
   // fields are shown only once.
   std::string fields(const json::Value& schema, bool recursive, std::vector<const json::Value*> above) const {
-    if (std::find(above.begin(), above.end(), &schema) != above.end()) return "";
+    if (std::ranges::contains(above, &schema)) return "";
     above.push_back(&schema);
     const json::Value* properties = schema.find("properties");
     if (properties == nullptr || !properties->is_object()) return "";
@@ -61,7 +61,7 @@ class Explainer {
 
   static bool is_required(const json::Value& schema, const std::string& name) {
     const json::Array& names = json::list_at(schema, "required");
-    return std::find(names.begin(), names.end(), json::Value(name)) != names.end();
+    return std::ranges::contains(names, json::Value(name));
   }
 
   static std::vector<std::string> enum_of(const json::Value& schema) {

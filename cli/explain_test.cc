@@ -62,7 +62,7 @@ TEST_CASE("the error for an unknown field names the field and says where to look
 TEST_CASE("the explanation of a recursive schema is finite") {
   const json::Value document = json::parse(kDocument).value();
   const std::string text = explain(document, pot(), {}, true).value();
-  CHECK(text.find("    inner\t<Lid>\n    material\t<string>\n") != std::string::npos);
+  CHECK(text.contains("    inner\t<Lid>\n    material\t<string>\n"));
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ std::optional<std::string> version_of_other_kubernetes(const Session& session) {
   const api::ApiResult<json::Value> server = session.api->raw("GET", "/version");
   if (!server.ok()) return std::nullopt;
   const std::string version = server->get_string("gitVersion");
-  return version.find("+coxswain") == version.npos ? std::optional(version) : std::nullopt;
+  return !version.contains("+coxswain") ? std::optional(version) : std::nullopt;
 }
 
 api::ApiResult<json::Value> ask_insight(const Session& session, std::string_view endpoint,

@@ -138,7 +138,7 @@ Result<std::vector<const json::Value*>> find_jsonpath(std::string_view path, con
   if (inside.starts_with('{') && inside.ends_with('}')) inside = trim(inside.substr(1, inside.size() - 2));
   if (inside.empty()) return bad("the path is empty");
   std::string whole(inside);
-  if (std::string_view(".[$@").find(whole[0]) == std::string_view::npos) whole = "." + whole;
+  if (!std::string_view(".[$@").contains(whole[0])) whole = "." + whole;
   return api::find_json_path(whole, document);
 }
 

@@ -93,9 +93,7 @@ const json::Value& container_status(const json::Value& pod, const std::string& n
 
 Result<ContainerChoice> choose_containers(const json::Value& pod, const std::string& wanted, bool all) {
   const std::vector<std::string> names = container_names(pod);
-  const auto exists = [&](const std::string& name) {
-    return std::find(names.begin(), names.end(), name) != names.end();
-  };
+  const auto exists = [&](const std::string& name) { return std::ranges::contains(names, name); };
   if (all) return ContainerChoice{names, ""};
   const std::string pod_name = pod.get_string_path({"metadata", "name"});
   if (!wanted.empty()) {

@@ -19,7 +19,7 @@ struct MetadataOptions {
 
 std::string noun_of(MetadataMap map) { return map == MetadataMap::kLabels ? "label" : "annotation"; }
 
-bool sets_key(const std::string& word) { return word.find('=') != std::string::npos && word[0] != '='; }
+bool sets_key(const std::string& word) { return word.contains('=') && word[0] != '='; }
 bool removes_key(const std::string& word) { return word.size() > 1 && word.ends_with('-'); }
 
 Error bad_metadata(std::string message) {

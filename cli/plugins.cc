@@ -21,8 +21,7 @@ constexpr std::string_view kPluginPrefixes[] = {"coxctl", "kubectl"};
 std::vector<std::string> plugin_folders() {
   std::vector<std::string> folders;
   for (const std::string& folder : split(environment_value("PATH"), ':'))
-    if (folder.starts_with('/') && std::ranges::find(folders, folder) == folders.end())
-      folders.push_back(folder);
+    if (folder.starts_with('/') && !std::ranges::contains(folders, folder)) folders.push_back(folder);
   return folders;
 }
 
@@ -69,7 +68,7 @@ std::vector<std::string> files_beginning_with(const std::string& folder, const s
 int become_plugin(const Command& program, const std::vector<std::string>& words) {
   std::vector<std::string> parts;
   for (std::string word : words) {
-    if (word.empty() || word.starts_with('-') || word.find('/') != std::string::npos) break;
+    if (word.empty() || word.starts_with('-') || word.contains('/')) break;
     std::ranges::replace(word, '-', '_');
     parts.push_back(word);
   }

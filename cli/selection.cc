@@ -134,8 +134,7 @@ void read_items(Selected& selected, const Selection& selection, Want want) {
 Result<void> check_all_flag(const Selection& selection) {
   if (!selection.all || !selection.has_all_flag) return {};
   if (selection.has_selector()) return bad_selection("cannot set --all and a selector at the same time");
-  if (selection.words.size() > 1 ||
-      (!selection.words.empty() && selection.words[0].find('/') != std::string::npos))
+  if (selection.words.size() > 1 || (!selection.words.empty() && selection.words[0].contains('/')))
     return bad_selection("name cannot be provided when --all is specified");
   return {};
 }
@@ -144,7 +143,7 @@ Result<Selected> find_targets(const GlobalOptions& global, Selection selection) 
   const std::string& type = selection.implied_type;
   if (!type.empty()) {
     for (std::string& word : selection.words)
-      if (word.find('/') == std::string::npos) word = type + "/" + word;
+      if (!word.contains('/')) word = type + "/" + word;
     if (selection.words.empty() && selection.has_selector()) selection.words = {type};
     if (selection.words.empty() && !selection.has_files()) return bad_selection("name one or more " + type);
   }

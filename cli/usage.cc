@@ -14,7 +14,7 @@ constexpr std::string_view kKubectlFlags =
 
 bool has_word(std::string_view list, std::string_view word) {
   const std::vector<std::string> words = split(list, ' ');
-  return !word.empty() && std::find(words.begin(), words.end(), word) != words.end();
+  return !word.empty() && std::ranges::contains(words, word);
 }
 
 std::string did_you_mean(const std::string& word) {

@@ -5,7 +5,7 @@
 using namespace coxswain;
 
 namespace {
-bool has(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
+bool has(const std::string& text, std::string_view part) { return text.contains(part); }
 }  // namespace
 
 TEST_CASE("unknown commands") {

@@ -1,7 +1,14 @@
 # Build options, in one place.
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Coxswain needs GCC 16, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Put GCC 16 first in PATH, or name it in CC and CXX. Then delete ${PROJECT_BINARY_DIR}, and build again.")
+endif()
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no file uses modules, and the scan would preprocess each file once more
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 
@@ -28,7 +35,8 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 gives false warnings about std::optional at -O2
+  # Without the passes that are turned off below, GCC gives false warnings about std::optional and Result.
+  add_compile_options(-Wno-maybe-uninitialized -Wno-free-nonheap-object)
   add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)  # folds calls of std::move even with -O0
   # GCC collects its garbage from 128 MiB on, which costs 5 % of its time. It may keep more if the machine has the memory.
   cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
@@ -43,10 +51,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
       ipa-sra partial-inlining rerun-cse-after-loop schedule-insns2 thread-jumps tree-pre tree-pta tree-tail-merge tree-vectorize tree-vrp)
     add_compile_options($<$<AND:$<CONFIG:Release>,$<NOT:$<BOOL:$<TARGET_PROPERTY:COXSWAIN_ALL_PASSES>>>>:-fno-${pass}>)
   endforeach()
+  # By default, these options follow the optimisation level. But all targets must agree on them to share a precompiled header.
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+    add_compile_options(-mvzeroupper -munroll-only-small-loops)
+  endif()
   if(COXSWAIN_UNITS)
     add_compile_options(-Wno-subobject-linkage)  # GCC treats the source files of a unity build as headers
   endif()
-  # GCC 12 gives false warnings about the end of std::string when <string> is in a precompiled header.
+  # GCC gives false warnings about the end of std::string when <string> is in a precompiled header.
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     add_compile_options(-Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread)
   endif()
@@ -67,6 +79,14 @@ elseif(COXSWAIN_SANITIZE STREQUAL "address")
 elseif(COXSWAIN_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread -Wno-tsan)
   add_link_options(-fsanitize=thread)
+endif()
+
+# Debian 12 has the libstdc++ of GCC 12, with which the programs would not start. So they contain their own (decision 0115).
+if(NOT COXSWAIN_SANITIZE AND NOT COXSWAIN_FUZZ)
+  add_link_options(-static-libstdc++ -static-libgcc LINKER:--gc-sections)
+  if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT CMAKE_CXX_FLAGS MATCHES "(^| )-g")
+    add_link_options(LINKER:--strip-debug)  # libstdc++ may bring 12 MB of debug information
+  endif()
 endif()
 
 foreach(linker IN ITEMS mold lld)

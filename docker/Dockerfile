@@ -2,14 +2,17 @@
 #
 #   docker build -f docker/Dockerfile --target control-plane -t coxswain/coxswain:0.1.0 .
 #   --build-arg BASE=IMAGE     replaces the base image from Docker Hub; docker/make-base builds one
-#   --build-arg PROGRAMS=bin   nothing is compiled: the context's bin/ has the programs
+#   --build-arg BUILDER=IMAGE  replaces the image that compiles: Debian 12 with micromamba, which installs the compiler
+#   --build-arg PROGRAMS=bin   nothing is compiled: the context's bin/ has the programs, and any Debian can be the BUILDER
 #   --network host             where containers reach no package mirror, but this machine does
 ARG BASE=debian:bookworm-slim
+ARG BUILDER=mambaorg/micromamba:debian12-slim
 
-FROM $BASE AS build
+FROM $BUILDER AS build
+USER root
 ARG PROGRAMS=compile
-COPY docker/install-packages tools/dev/packages-build.txt /tmp/setup/
-RUN [ "$PROGRAMS" != compile ] || /tmp/setup/install-packages /tmp/setup/packages-build.txt
+COPY docker/install-compiler docker/install-packages tools/dev/packages-build.txt /tmp/setup/
+RUN [ "$PROGRAMS" != compile ] || { /tmp/setup/install-packages /tmp/setup/packages-build.txt && /tmp/setup/install-compiler; }
 COPY . /src
 # GNU strip would damage the api-server (decision 0042), so the linker leaves out its debug information.
 RUN if [ "$PROGRAMS" = compile ]; then \

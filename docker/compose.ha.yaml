@@ -9,6 +9,7 @@
 #   COXSWAIN_PORT      the port that clients use (6443)
 #   COXSWAIN_IMAGE     the name of the image; it is built when it does not exist (coxswain/coxswain:0.1.0)
 #   COXSWAIN_BASE      the image that it is built on (debian:bookworm-slim); see docker/make-base
+#   COXSWAIN_BUILDER   the image that compiles the programs (mambaorg/micromamba:debian12-slim)
 #   COXSWAIN_NETWORK   the network for the build (default); host, when containers cannot reach Debian's packages
 #   COXSWAIN_FRONT_NET the first three numbers of a free IPv4 range, for the balancer and the api-servers (172.16.243)
 #   COXSWAIN_MEMBER_N  flags for api-server-N after its member of the store was replaced or restored
@@ -42,6 +43,7 @@ services:
       network: ${COXSWAIN_NETWORK:-default}
       args:
         BASE: ${COXSWAIN_BASE:-debian:bookworm-slim}
+        BUILDER: ${COXSWAIN_BUILDER:-mambaorg/micromamba:debian12-slim}
     user: root
     hostname: credentials
     network_mode: none

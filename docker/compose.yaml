@@ -10,6 +10,7 @@
 #   COXSWAIN_HTTPS_PORT  the same for TLS (443)
 #   COXSWAIN_NODE_IMAGE  the name of the image; it is built when it does not exist (coxswain/node:0.1.0)
 #   COXSWAIN_BASE        the image that it is built on (debian:bookworm-slim); see docker/make-base
+#   COXSWAIN_BUILDER     the image that compiles the programs (mambaorg/micromamba:debian12-slim)
 #   COXSWAIN_NETWORK     the network for the build (default); host, when containers cannot reach Debian's packages
 
 x-machine: &machine
@@ -46,6 +47,7 @@ services:
       network: ${COXSWAIN_NETWORK:-default}
       args:
         BASE: ${COXSWAIN_BASE:-debian:bookworm-slim}
+        BUILDER: ${COXSWAIN_BUILDER:-mambaorg/micromamba:debian12-slim}
     hostname: control-plane
     command: /usr/local/lib/coxswain/docker/run-control-plane ${COXSWAIN_PORT:-6443} /join/token
     environment:

@@ -193,8 +193,7 @@ FieldChanges added_by_admission(const json::Value& sent, const json::Value& resu
   add_unowned("", sent, object, owned, changes);
   std::erase_if(changes, [](const FieldChange& change) {
     const std::string text = change.path + "=" + json::write(change.after);
-    return std::ranges::any_of(kUsualAdditions,
-                               [&](std::string_view part) { return text.find(part) != text.npos; });
+    return std::ranges::any_of(kUsualAdditions, [&](std::string_view part) { return text.contains(part); });
   });
   return changes;
 }

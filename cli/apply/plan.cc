@@ -115,7 +115,7 @@ bool may_prune_in(const Applier& applier, const std::string& ns) {
 // Whether the object is wrong in any namespace.
 bool is_malformed(const api::Status& status) {
   if (status.reason == "Invalid") return !status.causes.empty() && !status.causes.front().field.empty();
-  return status.code == 400 && status.message.find("cannot be handled as") != std::string::npos;
+  return status.code == 400 && status.message.contains("cannot be handled as");
 }
 
 ApplyStep check_step(Applier& applier, const ApplyPlan& plan, const Item& item) {
@@ -150,8 +150,8 @@ const ApplyStep* awaited_step(const std::vector<ApplyStep>& earlier, const Item&
       if (other.name == item.ns) return &step;
     } else if (is_new && stage_of(*item.kind) > Stage::kPrerequisite &&
                (refusal.code == 403 || refusal.code == 404) &&
-               to_lower(refusal.message).find(to_lower(other.kind->kind)) != std::string::npos &&
-               refusal.message.find(other.name) != std::string::npos) {
+               to_lower(refusal.message).contains(to_lower(other.kind->kind)) &&
+               refusal.message.contains(other.name)) {
       return &step;
     }
   }

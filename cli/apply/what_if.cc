@@ -21,7 +21,7 @@ void add_field_list(json::Value& entry, const char* list, std::vector<FieldChang
   std::ranges::sort(changes, {}, &FieldChange::path);
   const bool is_secret = entry.get_string("kind") == "Secret";
   for (const FieldChange& change : changes) {
-    if (change.path.starts_with("status") || change.path.find(kPartOfSet) != std::string::npos) continue;
+    if (change.path.starts_with("status") || change.path.contains(kPartOfSet)) continue;
     json::Value& field = entry[list].push_back(json::Value::object({{"field", change.path}}));
     const bool is_hidden = is_secret && !change.path.starts_with("metadata");
     if (!change.before.is_null()) field.set("before", is_hidden ? "***" : change.before);
@@ -52,8 +52,7 @@ json::Value entry_of(Applier& applier, const ApplyStep& step) {
     add_field_list(entry, "changes", field_changes(before, after));
     // Other managers may have added list elements, so only the fields that change are of interest.
     std::vector<FieldChange> replaced = replaced_by_server(sent, after);
-    std::erase_if(replaced,
-                  [](const FieldChange& change) { return change.path.find("[#") != std::string::npos; });
+    std::erase_if(replaced, [](const FieldChange& change) { return change.path.contains("[#"); });
     add_field_list(entry, "admission", replaced);
     return entry;
   }
@@ -77,7 +76,7 @@ json::Value admit_pod(Applier& applier, const ApplyPlan& plan, const ApplyStep& 
   }
   if (const ApplyStep* awaited = awaited_step(plan.steps, step.item, admitted.error())) {
     report.set("notChecked", "they need " + awaited->item.label() + " first");
-  } else if (admitted.error().message.find("cannot create resource \"pods\"") != std::string::npos) {
+  } else if (admitted.error().message.contains("cannot create resource \"pods\"")) {
     report.set("notChecked", "you may not create pods");
   } else {
     report.set("refusal", admitted.error().message);

@@ -22,7 +22,7 @@ struct ApiResourcesOptions {
 // Each of `wanted` may be several words with commas between them.
 bool has_all_of(const std::vector<std::string>& words, const std::vector<std::string>& wanted) {
   return wanted.empty() || std::ranges::all_of(split(join(wanted, ","), ','), [&](const std::string& word) {
-           return std::ranges::find(words, word) != words.end();
+           return std::ranges::contains(words, word);
          });
 }
 

@@ -23,7 +23,7 @@ std::string audited_object(const json::Value& event) {
   if (text.empty()) return event.get_string("requestURI");
   for (const char* field : {"name", "subresource"}) text += part(field).empty() ? "" : "/" + part(field);
   const std::string uri = event.get_string("requestURI");
-  if (!part("name").empty() || uri.find('?') == std::string::npos) return text;
+  if (!part("name").empty() || !uri.contains('?')) return text;
   for (const std::string& parameter : split(uri.substr(uri.find('?') + 1), '&')) {
     if (parameter.starts_with("labelSelector=") || parameter.starts_with("fieldSelector="))
       text += "[" + url_decode(parameter.substr(parameter.find('=') + 1)).value_or("") + "]";

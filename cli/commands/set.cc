@@ -44,9 +44,8 @@ int set_in_each(const GlobalOptions& global, const SetOptions& o, const std::str
 
 // Removes the words from the first KEY=VALUE or KEY- on, and returns them.
 std::vector<std::string> take_changes(std::vector<std::string>& words) {
-  const auto first = std::ranges::find_if(words, [](const std::string& word) {
-    return word.find('=') != std::string::npos || word.ends_with('-');
-  });
+  const auto first = std::ranges::find_if(
+      words, [](const std::string& word) { return word.contains('=') || word.ends_with('-'); });
   const std::vector<std::string> changes(first, words.end());
   words.erase(first, words.end());
   return changes;

@@ -20,7 +20,7 @@ struct Waiter {
   Deadline deadline;
 
   bool waits_for(WaitCondition::Kind kind) const {
-    return std::ranges::find(conditions, kind, &WaitCondition::kind) != conditions.end();
+    return std::ranges::contains(conditions, kind, &WaitCondition::kind);
   }
 
   // All conditions must hold at the same time.

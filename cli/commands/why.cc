@@ -47,8 +47,8 @@ std::string pasteable(std::string_view line, const std::string& flags) {
       continue;
     }
     const bool is_escape = !is_quoted && (line.starts_with("\\'") || line.starts_with("\\\\"));
-    const bool is_plain = std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-                          std::string_view("' -_./=:,@").find(c) != std::string_view::npos;
+    const bool is_plain =
+        std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("' -_./=:,@").contains(c);
     if (is_quoted ? c == '\\' : !is_plain && !is_escape) return "";
     if (c == '\'') is_quoted = !is_quoted;
     out += line.substr(0, is_escape ? 2 : 1);

@@ -27,7 +27,7 @@ std::vector<std::string> config_paths(const std::string& named) {
   if (!named.empty()) return {named};
   std::vector<std::string> paths;
   for (const std::string& path : split(environment_value("KUBECONFIG"), ':'))
-    if (!path.empty() && std::ranges::find(paths, path) == paths.end()) paths.push_back(path);
+    if (!path.empty() && !std::ranges::contains(paths, path)) paths.push_back(path);
   if (paths.empty()) paths.push_back(environment_value("HOME") + "/.kube/config");
   return paths;
 }

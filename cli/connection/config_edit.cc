@@ -17,7 +17,7 @@ Error edit_mistake(std::string message) {
 }
 
 bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 // Adds the fields that kubectl always shows, and removes the other empty ones.

@@ -58,7 +58,7 @@ Result<void> choose_server(const ChosenEntry& cluster, const GlobalOptions& flag
   if (out.insecure && !out.ca.empty())
     return config_mistake(
         "certificate-authority and insecure-skip-tls-verify exclude each other: remove one");
-  if (out.server.find("://") == std::string::npos) out.server.insert(0, "https://");
+  if (!out.server.contains("://")) out.server.insert(0, "https://");
   while (out.server.ends_with('/') && !out.server.ends_with("://")) out.server.pop_back();
   return split_url(out.server).ok()
              ? Result<void>()
@@ -81,8 +81,7 @@ Result<CredentialPlugin> choose_plugin(const ChosenEntry& user, const json::Valu
       plugin.interactive_mode != "Always")
     return refuse("interactiveMode must be Never, IfAvailable or Always");
   if (plugin.command[0].empty()) return refuse("command must name a program");
-  if (plugin.command[0].find('/') != std::string::npos)
-    plugin.command[0] = user.file->resolve(plugin.command[0]);
+  if (plugin.command[0].contains('/')) plugin.command[0] = user.file->resolve(plugin.command[0]);
   for (const json::Value& argument : json::list_at(exec, "args")) {
     if (!argument.is_string()) return refuse("all args must be text; put numbers in quotes");
     plugin.command.push_back(argument.as_string());
@@ -238,8 +237,7 @@ Result<UrlParts> split_url(const std::string& url) {
   if (out.port.empty()) out.port = out.scheme == "http" ? "80" : "443";
   const bool is_valid = (out.scheme == "http" || out.scheme == "https") && !out.host.empty() &&
                         parse_uint64(out.port).value_or(UINT64_MAX) <= 65535 &&
-                        url.find_first_of("?# ") == std::string::npos &&
-                        out.host.find('@') == std::string::npos;
+                        url.find_first_of("?# ") == std::string::npos && !out.host.contains('@');
   if (!is_valid) return wrong;
   return out;
 }
@@ -251,7 +249,7 @@ bool bypasses_proxy(const UrlParts& server, const std::string& no_proxy) {
   return std::ranges::any_of(split(no_proxy, ','), [&](const std::string& written) {
     const std::string rule(trim(written));
     if (rule == "*") return true;
-    if (rule.find('/') != std::string::npos) return range_has(rule, address);
+    if (rule.contains('/')) return range_has(rule, address);
     const auto [host, port] = host_and_port(rule.substr(rule.starts_with("*.") ? 1 : 0));
     if (host.empty() || (!port.empty() && port != server.port)) return false;
     if (!address.empty()) return address_bytes(host) == address;

@@ -32,7 +32,7 @@ bool asks_for_dry_run(const http::ClientRequest& request, const std::string& que
   if (request.method == "DELETE" && !request.body.empty())
     return !json::list_at(json::parse(request.body).value_or({}), "dryRun").empty();
   const std::vector<std::string> parameters = split(query, '&');
-  return std::ranges::find(parameters, "dryRun=All") != parameters.end();
+  return std::ranges::contains(parameters, "dryRun=All");
 }
 
 }  // namespace
@@ -65,8 +65,8 @@ bool may_change_cluster(const http::ClientRequest& request) {
     return true;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS") return false;
   // The server may understand such a target differently: it never gets the text after a '#'.
-  if (request.target.find('#') != std::string::npos ||
-      url_decode(request.target.substr(0, question)).value_or("/..").find("/..") != std::string::npos)
+  if (request.target.contains('#') ||
+      url_decode(request.target.substr(0, question)).value_or("/..").contains("/.."))
     return true;
   if (request.target.starts_with("/insight/v1/")) return false;  // these endpoints only read, also for a POST
   if (resource.empty() || subresource == "proxy") return true;   // these servers may ignore dryRun

@@ -11,7 +11,7 @@ std::string traced_headers(const http::Headers& headers) {
   for (const auto& [name, value] : headers) {
     const std::string lower = to_lower(name);
     const bool is_secret = lower.ends_with("authorization") || lower.ends_with("cookie") ||
-                           value.find("bearer.authorization") != std::string::npos;
+                           value.contains("bearer.authorization");
     out += "  " + printable_line(name + ": " + (is_secret ? "<hidden>" : value)) + "\n";
   }
   return out;
@@ -20,9 +20,7 @@ std::string traced_headers(const http::Headers& headers) {
 std::string traced_body(std::int64_t level, const std::string& target, const std::string& body) {
   if (level < 8 || body.empty()) return "";
   const std::string path = url_decode(target).value_or(target);
-  const auto has = [](const std::string& text, const char* part) {
-    return text.find(part) != std::string::npos;
-  };
+  const auto has = [](const std::string& text, const char* part) { return text.contains(part); };
   if (has(path, "secret") || has(path, "/token") || has(body, "\"Secret\""))
     return "  <hidden: " + std::to_string(body.size()) + " bytes that may be secret>\n";
   const std::size_t most = level == 8 ? 1024 : level == 9 ? 10240 : body.size();

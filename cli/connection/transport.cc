@@ -24,8 +24,7 @@ HttpAnswer answer_without_server(const Error& error) {
 // A server that is too busy has not begun the request, and says when to try again. For an eviction, 429 is an
 // answer: a disruption budget forbids it.
 std::optional<std::int64_t> pause_when_busy(const http::ClientRequest& request, const HttpAnswer& answer) {
-  if (!answer.ok() || answer->status != 429 || request.target.find("/eviction") != std::string::npos)
-    return std::nullopt;
+  if (!answer.ok() || answer->status != 429 || request.target.contains("/eviction")) return std::nullopt;
   const std::int64_t seconds = parse_int64(http::find_header(answer->headers, "Retry-After")).value_or(-1);
   return seconds >= 0 && seconds <= 60 ? std::optional(seconds * 1000) : std::nullopt;
 }

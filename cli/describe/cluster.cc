@@ -238,7 +238,7 @@ class Permissions {
     std::vector<std::string>& verbs = verbs_[key];
     for (const Value& item : items_at(rule, "verbs")) {
       const std::string verb = text_at(item, "");
-      if (std::find(verbs.begin(), verbs.end(), verb) == verbs.end()) verbs.push_back(verb);
+      if (!std::ranges::contains(verbs, verb)) verbs.push_back(verb);
     }
     return true;
   }

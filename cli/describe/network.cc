@@ -136,7 +136,7 @@ void write_ingress(Page& page) {
 void write_traffic(Page& page, const std::string& type, const std::string& peers, const char* any_peer) {
   const std::string direction = to_lower(type);
   const json::Array& types = items_at(page.object, "spec.policyTypes");
-  const bool applies = std::find(types.begin(), types.end(), Value(type)) != types.end();
+  const bool applies = std::ranges::contains(types, Value(type));
   page.text +=
       applies ? "  Allowing " + direction + " traffic:\n" : "  Not affecting " + direction + " traffic\n";
   if (!applies) return;

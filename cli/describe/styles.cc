@@ -45,8 +45,7 @@ std::string annotations(const Value& map) {
     std::string value = go_text(member->second);
     if (value.ends_with('\n')) value.pop_back();
     lines.push_back(printable_line(member->first) + ":");
-    if (member->first.size() + value.size() + 2 <= kAnnotationWidth &&
-        value.find('\n') == std::string::npos) {
+    if (member->first.size() + value.size() + 2 <= kAnnotationWidth && !value.contains('\n')) {
       lines.back() += " " + printable_line(value);
       continue;
     }
@@ -93,7 +92,7 @@ std::string access_modes(const Value& modes) {
                                    {"RWX", "ReadWriteMany"},
                                    {"RWOP", "ReadWriteOncePod"}}) {
     const json::Array& list = items_at(modes, "");
-    if (std::find(list.begin(), list.end(), Value(mode)) != list.end()) names.push_back(name);
+    if (std::ranges::contains(list, Value(mode))) names.push_back(name);
   }
   return join(names, ",");
 }

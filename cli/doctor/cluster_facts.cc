@@ -146,7 +146,7 @@ class Examination {
   void read_control_plane() {
     facts_.ready = get_text("/readyz?verbose");
     facts_.version = get("/version", "/version").value_or({}).get_string("gitVersion");
-    if (facts_.version.find("+coxswain") != std::string::npos) {
+    if (facts_.version.contains("+coxswain")) {
       const Answer metrics = get_text("/metrics");
       if (metrics.status == 200)
         facts_.metrics = metrics.body;

@@ -17,7 +17,7 @@ void expect(const Findings& findings, const std::string& severity, const std::st
   REQUIRE(findings.groups().size() == (text.empty() ? 0 : 1));
   if (text.empty()) return;
   CHECK(shown.starts_with(severity));
-  CHECK(shown.find(text) != std::string::npos);
+  CHECK(shown.contains(text));
   CHECK(!findings.groups()[0].first.next.empty());
   CHECK(findings.groups()[0].first.effect.empty() == (severity == "skipped"));
 }

@@ -25,8 +25,7 @@ std::string one_line(std::string_view text, std::size_t most_bytes) {
 }
 
 bool is_plain(unsigned char c) {
-  return std::isalnum(c) != 0 ||
-         std::string_view("._-/:=@").find(static_cast<char>(c)) != std::string_view::npos;
+  return std::isalnum(c) != 0 || std::string_view("._-/:=@").contains(static_cast<char>(c));
 }
 
 std::string labelled(const char* label, const std::string& text) {

@@ -51,7 +51,7 @@ std::optional<std::uint64_t> number_in(const MachineFacts& facts, const std::str
 }
 
 bool file_has(const MachineFacts& facts, const std::string& path, const std::string& text) {
-  return facts.files.contains(path) && facts.files.at(path).find(text) != std::string::npos;
+  return facts.files.contains(path) && facts.files.at(path).contains(text);
 }
 
 bool kubelet_runs(const MachineFacts& facts) {
@@ -124,7 +124,7 @@ void check_modules(const MachineFacts& facts, Findings& out) {
     if (!facts.module_list) {
       out.skipped({"/lib/modules does not list the modules of this kernel.", "",
                    "Check that `sudo modprobe " + name + "` succeeds.", name});
-    } else if (facts.module_list->find("/" + name + ".ko") == std::string::npos) {
+    } else if (!facts.module_list->contains("/" + name + ".ko")) {
       out.problem({"The kernel lacks the module " + name + ".", effects.at(name),
                    "Install a kernel that has it, such as Debian's, and reboot."});
     }

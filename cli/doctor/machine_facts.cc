@@ -147,8 +147,7 @@ void read_network(MachineFacts& facts) {
 void read_modules(MachineFacts& facts) {
   if (!is_there("/proc/sys/net/bridge")) facts.missing_modules.insert("br_netfilter");
   if (!is_there("/sys/module/nf_tables")) facts.missing_modules.insert("nf_tables");
-  if (text_in("/proc/filesystems").find("\toverlay\n") == std::string::npos)
-    facts.missing_modules.insert("overlay");
+  if (!text_in("/proc/filesystems").contains("\toverlay\n")) facts.missing_modules.insert("overlay");
   const std::string folder = "/lib/modules/" + std::string(trim(text_in("/proc/sys/kernel/osrelease")));
   if (const Result<std::string> list = read_file(folder + "/modules.dep"); list.ok())
     facts.module_list = *list + text_in(folder + "/modules.builtin");

@@ -224,7 +224,7 @@ bool check_container(const Value& pod, const Value& container, Findings& out) {
                       : "the container " + name + " has exited with code " +
                             std::to_string(last->get_int("exitCode")) + " " + last->get_string("message"));
   }
-  if (reason.find("Image") != std::string::npos)
+  if (reason.contains("Image"))
     return report(" cannot pull the image " + plain_name(container.get_string("image")) + ".",
                   "Check the name of the image and the pod's imagePullSecrets. " +
                       describe_command("pod", pod) + " shows the answer of the registry.",

@@ -54,7 +54,7 @@ void check_connection(const ClusterFacts& facts, Findings& out) {
   const Answer& answer = facts.api;
   if (answer.status == 0) {
     for (const Cause& cause : kCauses)
-      if (answer.body.find(cause.words) != std::string::npos)
+      if (answer.body.contains(cause.words))
         return out.problem({cause.what, effect, cause.next, "", answer.body});
   } else if (answer.status != 401 && answer.status != 403) {
     out.problem({"The server is not a Kubernetes API server: it answers /api with " +

@@ -72,7 +72,7 @@ Result<Value> Overrides::applied_to(Value object) const {
 }
 
 bool key_fits_certificate(const std::string& certificate, const std::string& key) {
-  if (key.find("ENCRYPTED") != std::string::npos) return false;  // OpenSSL would ask for the password
+  if (key.contains("ENCRYPTED")) return false;  // OpenSSL would ask for the password
   const pki::Certificate parsed = pki::parse_certificate(certificate);
   const pki::Key parsed_key = pki::parse_key(key);
   const bool fits = parsed && parsed_key && X509_check_private_key(parsed.get(), parsed_key.get()) == 1;

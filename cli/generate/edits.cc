@@ -83,13 +83,13 @@ Result<void> add_subjects(Value& object, Subjects subjects, const std::string& d
                        subjects_of(subjects, kind == "RoleBinding" ? default_ns : ""));
   json::Array all = json::list_at(object, "subjects");
   for (const Value& subject : added)
-    if (std::find(all.begin(), all.end(), subject) == all.end()) all.push_back(subject);
+    if (!std::ranges::contains(all, subject)) all.push_back(subject);
   object.set("subjects", std::move(all));
   return {};
 }
 
 Result<void> EnvChange::add(const std::string& word) {
-  if (word.ends_with('-') && word.find('=') == std::string::npos) {
+  if (word.ends_with('-') && !word.contains('=')) {
     removed.push_back(word.substr(0, word.size() - 1));
     return {};
   }
@@ -104,7 +104,7 @@ Result<void> EnvChange::add_lines(const std::string& text) {
   for (std::string& line : split(text, '\n')) {
     if (line.ends_with('\r')) line.pop_back();
     line = line.substr(0, line.find('#'));
-    if (line.find('=') != std::string::npos) COX_RETURN_IF_ERROR(add(line));
+    if (line.contains('=')) COX_RETURN_IF_ERROR(add(line));
   }
   return {};
 }

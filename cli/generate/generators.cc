@@ -139,8 +139,7 @@ Result<Value> registry_secret(const Inputs& in, Sources& sources) {
     return invalid_input("give either --from-file, or --docker-username and --docker-password");
   Entries entries;
   for (const std::string& file : comma_separated(in.files))
-    COX_RETURN_IF_ERROR(
-        add_files(entries, file.find('=') == std::string::npos ? key + "=" + file : file, sources));
+    COX_RETURN_IF_ERROR(add_files(entries, !file.contains('=') ? key + "=" + file : file, sources));
   if (has_login) {
     entries[key] = "{\"auths\":{" + compact_json(in.registry) +
                    ":{\"username\":" + compact_json(in.username) +

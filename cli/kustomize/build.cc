@@ -27,7 +27,7 @@ bool is_in(const std::string& path, const std::string& folder) {
 }
 
 bool is_remote(const std::string& path) {
-  return path.find("://") != std::string::npos || path.starts_with("git@") || path.starts_with("github.com/");
+  return path.contains("://") || path.starts_with("git@") || path.starts_with("github.com/");
 }
 
 Result<void> check_unique(const Resources& resources) {

@@ -24,7 +24,7 @@ Result<std::vector<std::string>> parts_of(std::string path) {
   }
   if (parts.size() > json::kMaxObjectDepth) return wrong("a field path has too many parts");
   for (std::string& part : parts)
-    if (part.starts_with('[') && part.ends_with(']') && part.find('=') == std::string::npos)
+    if (part.starts_with('[') && part.ends_with(']') && !part.contains('='))
       part = part.substr(1, part.size() - 2);
   return parts;
 }

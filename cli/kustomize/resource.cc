@@ -73,7 +73,7 @@ Result<std::vector<Value>> parse_objects(std::string_view text) {
 Result<Resource*> find_resource(Resources& resources, const Id& id) {
   Resource* found = nullptr;
   for (Resource& resource : resources) {
-    const bool was = std::find(resource.former.begin(), resource.former.end(), id) != resource.former.end();
+    const bool was = std::ranges::contains(resource.former, id);
     if (!was && (resource.object.get_string_path({"metadata", "name"}) != id.name || resource.id() != id))
       continue;
     if (found != nullptr)

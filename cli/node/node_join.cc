@@ -64,7 +64,7 @@ Result<void> check_machine(const NodeOptions& options) {
 std::string why_not_running(const NodeDaemon& daemon, const std::string& dir) {
   const std::string state = read_file(dir + "/run/" + daemon.name + ".state").value_or("");
   if (read_file(dir + "/run/" + daemon.name + ".started").value_or("") == daemon.wanted &&
-      state.find("\nphase=up\n") != std::string::npos &&
+      state.contains("\nphase=up\n") &&
       (daemon.health_socket.empty() || ask_socket(daemon.health_socket, "GET", "/healthz").ok()))
     return {};
   return daemon.name + " is not ready; its log is " + dir + "/logs/" + daemon.name + ".log\n" +

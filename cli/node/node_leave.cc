@@ -55,8 +55,7 @@ Result<std::vector<std::string>> containers_of_pods(const std::string& socket, c
   for (const json::Value& container : list.as_array()) {
     const std::string uid = "_" + container.get_string_path({"Labels", "io.coxswain.pod-uid"}) + "_";
     for (const json::Value& name : json::list_at(container, "Names")) {
-      if (name.is_string() && name.as_string().starts_with("/k8s_") &&
-          name.as_string().find(uid) != std::string::npos &&
+      if (name.is_string() && name.as_string().starts_with("/k8s_") && name.as_string().contains(uid) &&
           !(only_running && name.as_string().starts_with("/k8s_POD_")))
         out.push_back("/containers/" + url_encode(container.get_string("Id")));
     }

@@ -89,7 +89,7 @@ bool a_kubelet_runs() { return !can_listen_at("0.0.0.0", 10250); }
 std::string node_resolv_conf() {
   // Pods cannot reach the stub resolver of systemd-resolved.
   const std::string own = "/etc/resolv.conf", resolved = "/run/systemd/resolve/resolv.conf";
-  const bool has_stub = read_file(own).value_or("").find("127.0.0.53") != std::string::npos;
+  const bool has_stub = read_file(own).value_or("").contains("127.0.0.53");
   return has_stub && read_file(resolved).ok() ? resolved : own;
 }
 
@@ -196,7 +196,7 @@ Result<void> install_node_unit(const std::string& programs, const std::string& d
 }
 
 void remove_node_unit(const std::string& data_dir) {
-  if (read_file(kNodeUnitPath).value_or("").find(" \"" + data_dir + "/run\"\n") == std::string::npos) return;
+  if (!read_file(kNodeUnitPath).value_or("").contains(" \"" + data_dir + "/run\"\n")) return;
   run_program({"systemctl", "disable", kNodeUnit});
   ::unlink(kNodeUnitPath);
   run_program({"systemctl", "daemon-reload"});

@@ -90,8 +90,7 @@ Result<void> check_join_options(const NodeOptions& options) {
         "'-' and '.'");
   if (!options.ip.empty() && !api::is_ipv4(options.ip))
     return wrong_option("--node-ip must be an IPv4 address of this machine");
-  if (has_control_character(options.data_dir + options.docker_socket) ||
-      options.data_dir.find(',') != std::string::npos)
+  if (has_control_character(options.data_dir + options.docker_socket) || options.data_dir.contains(','))
     return wrong_option("choose --data-dir and --docker-socket without commas and line breaks");
   if (!options.credentials_only && options.data_dir.size() > kLongestDataDir)
     return wrong_option("choose a --data-dir with at most 80 characters, because socket paths must be short");
@@ -114,9 +113,7 @@ Result<void> check_join_options(const NodeOptions& options) {
 }
 
 std::string disk_warning(const NodeOptions& options, std::uint64_t free_bytes, std::uint64_t total_bytes) {
-  const auto sets_thresholds = [](const std::string& flag) {
-    return flag.find("eviction-hard") != std::string::npos;
-  };
+  const auto sets_thresholds = [](const std::string& flag) { return flag.contains("eviction-hard"); };
   if (free_bytes >= total_bytes / 100 * 15 || std::ranges::any_of(options.kubelet_flags, sets_thresholds))
     return {};
   return "warning: less than 15 % of the disk is free, so the kubelet may refuse pods. Free disk space, or "

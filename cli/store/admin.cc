@@ -66,7 +66,7 @@ void say_flags(Session& connection, const json::Value& answer) {
   }
   std::string cluster = initial_cluster(*members);
   const std::string self = id + "=" + answer.get_string("peerAddress");
-  if (("," + cluster + ",").find("," + self + ",") == std::string::npos) cluster += "," + self;
+  if (!("," + cluster + ",").contains("," + self + ",")) cluster += "," + self;
   sayf(
       "Make a new data directory, copy pki/ca.crt, pki/ca.key and pki/secrets.key of the cluster into it, "
       "and start "

@@ -80,7 +80,7 @@ Health health_of(const MemberReport& report) {
   const json::Value& status = report.status;
   const std::string alarm = status.get_string("alarm");
   const auto with_alarm = [&](const std::string& reason) {
-    return reason.find(alarm) == std::string::npos ? reason + "\n  alarm: " + alarm : reason;
+    return !reason.contains(alarm) ? reason + "\n  alarm: " + alarm : reason;
   };
   if (status.get_bool("readOnly")) return {"read-only", with_alarm(status.get_string("readOnlyReason"))};
   if (!status.get_bool("serving")) return {"not-serving", with_alarm(status.get_string("notServingReason"))};

@@ -110,7 +110,7 @@ TEST_CASE("the problems of a member are reported as text and as JSON") {
   ill.set("readOnly", true);
   ill.set("readOnlyReason", "no space");
   CHECK(health() == "read-only: no space\n  alarm: members have different states");
-  CHECK(cli::status_table(group).find("member 2: read-only: no space\n") != std::string::npos);
+  CHECK(cli::status_table(group).contains("member 2: read-only: no space\n"));
   const json::Value document = cli::status_document(group);
   CHECK(document.get_string("clusterId") == "c");
   CHECK(document.find("members")->as_array().size() == 4);
@@ -148,8 +148,7 @@ TEST_CASE("a removal or replacement that looks like a typing error needs confirm
   CAPTURE(letters, id);
   CHECK(cli::doubt_about_removal(group_of(letters), id).empty() != removal);
   CHECK(cli::doubt_about_replacement(group_of(letters), id).empty() != replacement);
-  CHECK((cli::status_table(group_of(letters)).find("will be removed") != std::string::npos) ==
-        (letters.find('r') != std::string::npos));
+  CHECK((cli::status_table(group_of(letters)).contains("will be removed")) == (letters.contains('r')));
 }
 
 TEST_CASE("the level of the group is shown, with the members that hold it back") {
@@ -196,10 +195,8 @@ TEST_CASE("sizes are formatted for people, and lists of members for flags") {
   CHECK(cli::had_place_before(members, 3).empty());
   CHECK(cli::had_place_before(members, 7).empty());
   CHECK(cli::had_place_before(nullptr, 5).empty());
-  CHECK(cli::member_table(*parse(status(1, "leader", 9)).find("members")).find("4     m4     removed") !=
-        std::string::npos);
-  CHECK(cli::member_table(parse(R"([{"id":"2","role":"removed","inGroup":true}])")).find("removing") !=
-        std::string::npos);
+  CHECK(cli::member_table(*parse(status(1, "leader", 9)).find("members")).contains("4     m4     removed"));
+  CHECK(cli::member_table(parse(R"([{"id":"2","role":"removed","inGroup":true}])")).contains("removing"));
 }
 
 TEST_CASE("hashes are not reported as equal if a member differs or does not answer") {
@@ -225,7 +222,7 @@ TEST_CASE("hashes are not reported as equal if a member differs or does not answ
   const auto unsure = cli::judge_hashes({says(1, "sha256:aa"), silent}, 7);
   CHECK_FALSE(unsure.equal);
   CHECK(unsure.said.starts_with("error: 1 of 2 members could not be asked"));
-  CHECK(unsure.table.find("member 3: connection refused\n") != std::string::npos);
+  CHECK(unsure.table.contains("member 3: connection refused\n"));
   CHECK_FALSE(cli::judge_hashes({silent}, 7).equal);
   CHECK_FALSE(cli::judge_hashes({}, 7).equal);
 }

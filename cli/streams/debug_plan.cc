@@ -148,7 +148,7 @@ Result<void> check_debug_wishes(const DebugWishes& w) {
   const bool keeps = w.keep_labels || w.keep_annotations || w.keep_liveness || w.keep_readiness ||
                      w.keep_startup || !w.keep_init_containers;
   const auto is_no_pair = [](const std::string& text) {
-    return text.find('=') == text.npos || text.starts_with('=');
+    return !text.contains('=') || text.starts_with('=');
   };
   const auto is_fixed = [&](const char* key) { return w.custom.find(key) != nullptr; };
   const std::pair<bool, const char*> mistakes[] = {

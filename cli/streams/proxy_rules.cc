@@ -62,8 +62,7 @@ std::optional<std::string> plain_path(std::string_view path) {
   const std::optional<std::string> decoded = url_decode(path);
   const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
   // curl would send only the part of the path before a '#'.
-  if (!decoded || !path.starts_with('/') || path.find('#') != path.npos ||
-      std::ranges::any_of(*decoded, is_control))
+  if (!decoded || !path.starts_with('/') || path.contains('#') || std::ranges::any_of(*decoded, is_control))
     return std::nullopt;
   std::string out;
   for (const std::string& part : split(*decoded, '/')) {

@@ -176,7 +176,7 @@ Result<void> TarReader::take_extension() {
 std::optional<std::vector<std::string>> parts_below(std::string_view root, std::string_view name) {
   std::vector<std::string> parts = split(name, '/');
   std::erase_if(parts, [](const std::string& part) { return part.empty() || part == "."; });
-  if (name.starts_with('/') || name.find('\0') != name.npos || std::ranges::count(parts, "..") > 0)
+  if (name.starts_with('/') || name.contains('\0') || std::ranges::count(parts, "..") > 0)
     return std::nullopt;
   if (root == ".") return parts;
   if (parts.empty() || parts.front() != root) return std::nullopt;

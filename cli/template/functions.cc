@@ -134,7 +134,7 @@ std::string for_html(char c) {
 
 std::string for_script(char c) {
   if (c == '\\' || c == '\'' || c == '"') return {'\\', c};
-  if ((c & 0xff) >= ' ' && std::string_view("<>&=").find(c) == std::string_view::npos) return {c};
+  if ((c & 0xff) >= ' ' && !std::string_view("<>&=").contains(c)) return {c};
   return std::string("\\u00") + "0123456789ABCDEF"[c >> 4] + "0123456789ABCDEF"[c & 15];
 }
 

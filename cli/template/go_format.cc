@@ -18,7 +18,7 @@ struct Directive {
   int width = 0;
   int precision = -1;
   char verb = 'v';
-  bool has(char flag) const { return flags.find(flag) != std::string::npos; }
+  bool has(char flag) const { return flags.contains(flag); }
 };
 
 std::string padded(std::string text, const Directive& d, bool is_number = false) {
@@ -71,7 +71,7 @@ std::string shortest(double number) {
 }
 
 std::optional<std::string> float_text(double number, const Directive& d) {
-  if (std::string_view("veEfFgG").find(d.verb) == std::string_view::npos) return std::nullopt;
+  if (!std::string_view("veEfFgG").contains(d.verb)) return std::nullopt;
   const char verb = d.verb == 'v' ? 'g' : static_cast<char>(d.verb | 32);
   std::string text;
   if (verb == 'g' && d.precision < 0) {

@@ -12,7 +12,7 @@ constexpr std::string_view kSpaces = " \t\r\n";
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return ((c | 32) >= 'a' && (c | 32) <= 'z') || c == '_' || (c & 0x80) != 0; }
-bool is_space(char c) { return kSpaces.find(c) != std::string_view::npos; }
+bool is_space(char c) { return kSpaces.contains(c); }
 
 std::optional<std::uint64_t> whole_number(std::string_view digits, int base) {
   std::uint64_t number = 0;

@@ -17,7 +17,7 @@ Subject chosen(const State& state) {
 }
 
 bool chose(const State& state, std::initializer_list<std::string_view> types) {
-  return state.page().source.is_table() && std::ranges::find(types, chosen(state).type) != types.end();
+  return state.page().source.is_table() && std::ranges::contains(types, chosen(state).type);
 }
 
 bool anywhere(const State&) { return true; }
@@ -139,7 +139,7 @@ void next_match(State& state, KeyName key) {
   const std::size_t from = sees_match ? page.cursor : page.top;
   for (std::size_t step = 1; step <= count; ++step) {
     const std::size_t row = (from + (key == "n" ? step : count - step)) % count;
-    if (to_lower(page.text.row(row)).find(to_lower(page.window.words)) == std::string::npos) continue;
+    if (!to_lower(page.text.row(row)).contains(to_lower(page.window.words))) continue;
     page.top = page.cursor = row;
     return;
   }

@@ -12,7 +12,7 @@ constexpr std::size_t kMostPages = 16, kMostPromptBytes = 250;
 void add_rows(Page& page, std::size_t index, std::size_t width) {
   const std::string& line = page.text.lines[index];
   if (page.source.view == View::kLogs && !page.window.words.empty() &&
-      to_lower(line).find(to_lower(page.window.words)) == line.npos)
+      !to_lower(line).contains(to_lower(page.window.words)))
     return;
   for (const std::string_view part :
        page.wraps ? wrapped(line, width - 1) : std::vector<std::string_view>{line})
@@ -71,7 +71,7 @@ void run_typed_command(State& state, const std::string& text) {
   if (words.empty()) return;
   const std::string argument = join({words.begin() + 1, words.end()}, " ");
   const auto is = [&](std::initializer_list<std::string_view> names) {
-    return std::ranges::find(names, words[0]) != names.end();
+    return std::ranges::contains(names, words[0]);
   };
   if (is({"q", "q!", "quit"})) return state.effects.push_back({Effect::Type::kQuit});
   if (is({"help"})) return open_page(state, {View::kHelp});
@@ -230,7 +230,7 @@ void set_filter(State& state, const std::string& words) {
   if (page.source.view == View::kLogs) lay_out_text(state);
   if (page.source.is_table() || page.source.view == View::kLogs || words.empty()) return;
   for (std::size_t i = 0; i < page.text.rows.size(); ++i) {
-    if (to_lower(page.text.row(i)).find(to_lower(words)) == std::string::npos) continue;
+    if (!to_lower(page.text.row(i)).contains(to_lower(words))) continue;
     page.top = page.cursor = i;
     return;
   }

@@ -68,7 +68,7 @@ bool has_words(const Row& row, const std::vector<std::string>& words, std::size_
   std::string text = row.subject.ns + " " + row.subject.name;
   for (std::size_t i = 0; i < row.cells.size(); ++i) text += i == age_column ? "" : " " + row.cells[i];
   text = to_lower(text);
-  return std::ranges::all_of(words, [&](const std::string& word) { return text.find(word) != text.npos; });
+  return std::ranges::all_of(words, [&](const std::string& word) { return text.contains(word); });
 }
 
 std::string state_of_container(const json::Value& status) {

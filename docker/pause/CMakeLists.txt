@@ -3,7 +3,7 @@ set(pause_binary ${CMAKE_CURRENT_BINARY_DIR}/pause)
 set(pause_source ${PROJECT_BINARY_DIR}/generated/docker/pause/pause_binary.cc)
 add_custom_command(
   OUTPUT ${pause_binary}
-  COMMAND ${CMAKE_C_COMPILER} -Os -static -nostdlib -ffreestanding -fno-stack-protector -fno-pie
+  COMMAND ${CMAKE_C_COMPILER} -std=gnu23 -Os -static -nostdlib -ffreestanding -fno-stack-protector -fno-pie
           -fno-asynchronous-unwind-tables -Wall -Wextra -Werror -Wl,--build-id=none -s
           -o ${pause_binary} ${CMAKE_CURRENT_SOURCE_DIR}/pause.c
   DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/pause.c

@@ -171,7 +171,7 @@ bool is_version_too_large(const Status& status) {
 bool is_namespace_terminating(const Status& status) {
   if (status.code != 403) return false;
   if (has_cause(status, "NamespaceTerminating")) return true;
-  return status.message.find("because it is being terminated") != std::string::npos;
+  return status.message.contains("because it is being terminated");
 }
 
 std::string make_query(const std::vector<std::pair<std::string_view, std::string>>& parameters) {

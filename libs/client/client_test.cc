@@ -99,7 +99,7 @@ TEST_CASE("errors are told apart") {
 TEST_CASE("list reads all pages, and create sets apiVersion and kind") {
   auto transport = std::make_shared<FakeTransport>([](const http::ClientRequest& r) {
     if (r.method == "POST") return answer_of(201, r.body);
-    if (r.target.find("continue=t1") != std::string::npos) {
+    if (r.target.contains("continue=t1")) {
       return answer_of(200, R"({"metadata":{"resourceVersion":"7"},"items":[{"metadata":{"name":"b"}}]})");
     }
     return answer_of(
@@ -110,8 +110,7 @@ TEST_CASE("list reads all pages, and create sets apiVersion and kind") {
   REQUIRE(pods.ok());
   REQUIRE(pods->size() == 2);
   REQUIRE((*pods)[1].metadata.name == "b");
-  REQUIRE(transport->requests()[1].target.find("labelSelector=app%3Dweb%2Ctier%20in%20%28a%29") !=
-          std::string::npos);
+  REQUIRE(transport->requests()[1].target.contains("labelSelector=app%3Dweb%2Ctier%20in%20%28a%29"));
   Pod pod;
   pod.metadata.name = "x";
   pod.metadata.namespace_ = "ns";
@@ -446,7 +445,7 @@ TEST_CASE("election: times from the command line") {
     INFO(row.flags.lease_duration << " " << row.flags.renew_deadline << " " << row.flags.retry_period);
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.error().code == ErrorCode::kInvalidArgument);
-    CHECK(refused.error().message.find(row.flag) != std::string::npos);
+    CHECK(refused.error().message.contains(row.flag));
   }
 }
 

@@ -30,9 +30,7 @@ ServedKind read_kind(const std::string& group, const std::string& version, const
 
 }  // namespace
 
-bool ServedKind::has_verb(std::string_view verb) const {
-  return std::find(verbs.begin(), verbs.end(), verb) != verbs.end();
-}
+bool ServedKind::has_verb(std::string_view verb) const { return std::ranges::contains(verbs, verb); }
 
 std::string ServedKind::qualified_singular() const {
   const std::string name = singular.empty() ? to_lower(kind) : singular;

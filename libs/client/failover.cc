@@ -319,7 +319,7 @@ Result<std::vector<std::string>> parse_server_urls(const std::vector<std::string
       return make_error(ErrorCode::kInvalidArgument,
                         "\"" + text + "\" is not the address of an api-server: write https://HOST:PORT");
     }
-    if (std::find(out.begin(), out.end(), url) == out.end()) out.emplace_back(url);
+    if (!std::ranges::contains(out, url)) out.emplace_back(url);
   }
   return out;
 }

@@ -444,7 +444,7 @@ TEST_CASE("addresses of api-servers") {
     INFO(bad);
     const auto refused = parse_server_urls({"https://a", bad});
     REQUIRE_FALSE(refused.ok());
-    CHECK(refused.error().message.find("https://HOST:PORT") != std::string::npos);
+    CHECK(refused.error().message.contains("https://HOST:PORT"));
   }
 }
 

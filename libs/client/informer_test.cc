@@ -116,7 +116,7 @@ TEST_CASE("informer lists again when the store is behind the last seen revision"
       [&](const http::ClientRequest& r, const http::Client::OnData&,
           std::stop_token stop) -> Result<http::ClientResponse> {
         ++watches;
-        if (r.target.find("resourceVersion=500") != std::string::npos)
+        if (r.target.contains("resourceVersion=500"))
           return answer_of(
               504, R"({"reason":"Timeout","details":{"causes":[{"reason":"ResourceVersionTooLarge"}]}})");
         while (!stop.stop_requested()) sleep_for_ms(2, stop);
@@ -157,7 +157,7 @@ TEST_CASE("informers of one kind with different selectors do not affect each oth
   // The server has two pods, and the selector matches one of them.
   auto transport = std::make_shared<FakeTransport>(
       [&](const http::ClientRequest& r) {
-        const bool some = r.target.find("fieldSelector=") != std::string::npos;
+        const bool some = r.target.contains("fieldSelector=");
         return answer_of(200, list_json(10, some ? std::vector{pod_json("a", 3)}
                                                  : std::vector{pod_json("a", 3), pod_json("b", 4)}));
       },

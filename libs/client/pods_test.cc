@@ -31,11 +31,11 @@ TEST_CASE("a pod is evicted with a condition that says why, and without it only 
     for (const http::ClientRequest& request : transport->requests()) {
       methods.push_back(request.method);
       // The uid protects a newer pod with the same name.
-      CHECK(request.body.find("\"u1\"") != std::string::npos);
+      CHECK(request.body.contains("\"u1\""));
     }
     CHECK(methods == row.methods);
     CHECK(transport->requests()[0].target == "/api/v1/namespaces/a/pods/web/status");
-    CHECK(transport->requests()[0].body.find("DisruptionTarget") != std::string::npos);
+    CHECK(transport->requests()[0].body.contains("DisruptionTarget"));
   }
 }
 

@@ -79,7 +79,7 @@ class Server {
     const http::Request& request = exchange->request();
     const std::lock_guard lock(mutex_);
     connections_.insert(request.remote_address);
-    if (request.path.find("/stalled/") != std::string::npos) {
+    if (request.path.contains("/stalled/")) {
       stalled_.push_back(std::move(exchange));
     } else if (request.has_query("watch")) {
       exchange->begin(200, {});

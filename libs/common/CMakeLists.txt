@@ -3,7 +3,7 @@ set_source_files_properties(base/version.cc PROPERTIES COMPILE_DEFINITIONS COXSW
 coxswain_library(json SRCS json/identity.cc json/json.cc json/compact_text.cc json/compact_writer.cc json/members.cc json/object.cc json/projection.cc json/series_projection.cc json/string_list.cc DEPS cox_base)
 coxswain_folder(flags flags DEPS cox_base TEST flags_test)
 coxswain_library(metrics SRCS metrics/metrics.cc)
-coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS fmt::fmt)
+coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS fmt::fmt-header-only)
 
 coxswain_library(threads SRCS threads/byte_queue.cc threads/lanes.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
 

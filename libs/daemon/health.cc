@@ -183,7 +183,7 @@ Result<std::string> read_metrics_token(const std::string& path) {
     return make_error(ErrorCode::kIo,
                       "--metrics-token-file: cannot read " + path + ": " + std::strerror(errno));
   std::string token(trim(std::string_view(text, static_cast<std::size_t>(size))));
-  if (token.size() < kLeastBytes || token.size() > kMostBytes || token.find('\n') != std::string::npos)
+  if (token.size() < kLeastBytes || token.size() > kMostBytes || token.contains('\n'))
     return make_error(
         ErrorCode::kInvalidArgument,
         "--metrics-token-file: " + path +

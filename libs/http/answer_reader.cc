@@ -63,7 +63,7 @@ Result<void> AnswerReader::begin_body() {
       if (!length || bytes_left_.value_or(*length) != *length)
         return malformed("has an invalid Content-Length");
       bytes_left_ = length;
-    } else if (iequals(name, "Connection") && to_lower(value).find("close") != std::string::npos) {
+    } else if (iequals(name, "Connection") && to_lower(value).contains("close")) {
       keeps_connection_ = false;
     }
   }

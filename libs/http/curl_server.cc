@@ -39,7 +39,7 @@ void set_blob(CURL* handle, CURLoption option, const std::string& pem) {
 
 bool subject_has(X509* certificate, int nid, const std::string& wanted) {
   const std::vector<std::string> names = tls::subject_names(certificate, nid);
-  return std::find(names.begin(), names.end(), wanted) != names.end();
+  return std::ranges::contains(names, wanted);
 }
 
 bool has_wanted_subject(X509* certificate, const ClientOptions& options) {

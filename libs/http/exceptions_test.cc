@@ -62,7 +62,7 @@ std::string get(const std::string& path) { return "GET " + path + " HTTP/1.1\r\n
 
 bool answers(std::uint16_t port) {
   RawPeer peer(port);
-  return peer.send(get("/ok")) && peer.receive_until("fine").find("fine") != std::string::npos;
+  return peer.send(get("/ok")) && peer.receive_until("fine").contains("fine");
 }
 
 }  // namespace

@@ -90,8 +90,8 @@ TEST_CASE("a request that the gate refuses is answered before its body is sent")
   REQUIRE(peer.send(post("/no", 3'000'000, "", "Expect: 100-continue\r\n")));
   const std::string answer = peer.receive_all();
   CHECK(answer.starts_with("HTTP/1.1 401"));
-  CHECK(answer.find("X-Why: gate") != std::string::npos);
-  CHECK(answer.find("Connection: close") != std::string::npos);
+  CHECK(answer.contains("X-Why: gate"));
+  CHECK(answer.contains("Connection: close"));
   CHECK(answer.ends_with("who are you?"));
   CHECK(f.handled == 0);
 }
@@ -102,7 +102,7 @@ TEST_CASE("a refused request that has arrived completely does not close its conn
   REQUIRE(peer.send(post("/no", 3, "abc") + post("/yes", 2, "ab")));
   const std::string answers = peer.receive_until("2 done");
   CHECK(answers.starts_with("HTTP/1.1 401"));
-  CHECK(answers.find("2 done") != std::string::npos);
+  CHECK(answers.contains("2 done"));
   CHECK(f.handled == 1);
 }
 
@@ -111,7 +111,7 @@ TEST_CASE("bytes after a refused header are never parsed as a request") {
   RawPeer peer(f.port());
   REQUIRE(peer.send(post("/no", 1000, "")));
   peer.send(post("/smuggled", 0, ""));
-  CHECK(peer.receive_all().find("done") == std::string::npos);
+  CHECK(!peer.receive_all().contains("done"));
   CHECK(f.handled == 0);
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("the gate lowers the limit of one request, and may throw") {
   Fixture f;
   RawPeer small(f.port()), large(f.port()), throws(f.port());
   REQUIRE(small.send(post("/small", 10, "0123456789")));
-  CHECK(small.receive_until("done").find("10 done") != std::string::npos);
+  CHECK(small.receive_until("done").contains("10 done"));
   REQUIRE(large.send(post("/small", 11, "")));
   CHECK(large.receive_until("\r\n\r\n").starts_with("HTTP/1.1 413"));
   REQUIRE(throws.send(post("/throw", 0, "")));

@@ -166,7 +166,7 @@ TEST_CASE("a reader that is stuck does not slow others, and requests behind it a
   for (int i = 0; i < 50; ++i) {
     RawPeer other(f.port());
     REQUIRE(other.send(get("/other")));
-    REQUIRE(other.receive_until("done").find("GET /other done") != std::string::npos);
+    REQUIRE(other.receive_until("done").contains("GET /other done"));
   }
   CHECK(std::chrono::steady_clock::now() - before <
         std::chrono::seconds(15));  // far below the write stall timeout
@@ -238,7 +238,7 @@ TEST_CASE("a client that closes its sending half still gets its answers") {
     RawPeer peer(f.port());
     REQUIRE(peer.send(get("/1") + get("/2")));
     peer.half_close();
-    CHECK(peer.receive_all().find("GET /2 done") != std::string::npos);
+    CHECK(peer.receive_all().contains("GET /2 done"));
   }
   SECTION("answered later") {
     RawPeer peer(f.port());
@@ -248,8 +248,8 @@ TEST_CASE("a client that closes its sending half still gets its answers") {
     sleep_ms(50);
     f.release();
     const std::string all = peer.receive_all();
-    CHECK(all.find("released") != std::string::npos);
-    CHECK(all.find("GET /2 done") != std::string::npos);
+    CHECK(all.contains("released"));
+    CHECK(all.contains("GET /2 done"));
   }
   SECTION("more than the socket takes at once") {
     RawPeer peer(f.port(), 4096);
@@ -270,7 +270,7 @@ TEST_CASE("a producer learns that its client has gone") {
   const bool reset = GENERATE(true, false);
   RawPeer peer(f.port());
   REQUIRE(peer.send(get("/watch")));
-  REQUIRE(peer.receive_until("hello").find("hello") != std::string::npos);
+  REQUIRE(peer.receive_until("hello").contains("hello"));
   if (reset)
     peer.reset();
   else
@@ -291,7 +291,7 @@ TEST_CASE("the timeout for a slowly sent body covers the whole body, not each by
     peer.send("x");
     sleep_ms(100);
   }
-  CHECK(peer.receive().find("408") != std::string::npos);
+  CHECK(peer.receive().contains("408"));
 }
 
 TEST_CASE("a slowly sent header times out") {
@@ -304,7 +304,7 @@ TEST_CASE("a slowly sent header times out") {
     peer.send("a");
     sleep_ms(100);
   }
-  CHECK(peer.receive().find("408") != std::string::npos);
+  CHECK(peer.receive().contains("408"));
 }
 
 // If framing were not counted, "drained" would be signalled while a third of the bytes is still queued. A
@@ -357,10 +357,10 @@ TEST_CASE("shutdown ends streams, lets answers in flight go out, and takes no lo
   CHECK(std::chrono::steady_clock::now() - before < std::chrono::seconds(20));
   late.join();
   CHECK(f.gone == 1);
-  CHECK(watcher.receive_all().find("0\r\n\r\n") != std::string::npos);
+  CHECK(watcher.receive_all().contains("0\r\n\r\n"));
   const std::string answer = waiter.receive_all();
-  CHECK(answer.find("released") != std::string::npos);
-  CHECK(answer.find("Connection: close") != std::string::npos);
+  CHECK(answer.contains("released"));
+  CHECK(answer.contains("Connection: close"));
   CHECK(idle.receive_all().empty());
 }
 
@@ -421,7 +421,7 @@ TEST_CASE("two thousand idle streams are cheap and all receive an event") {
     for (auto& exchange : f.held) CHECK(exchange->write({Chunk::literal("event\n")}));
   }
   int heard = 0;
-  for (auto& peer : peers) heard += peer->receive_until("event").find("event") != std::string::npos;
+  for (auto& peer : peers) heard += peer->receive_until("event").contains("event");
   CHECK(heard == kStreams);
   for (auto& peer : peers) peer->reset();
   CHECK(eventually([&] { return f.gone == kStreams; }));
@@ -433,7 +433,7 @@ TEST_CASE("at the connection limit, the longest idle client is disconnected") {
   Fixture f(options);
   std::vector<std::unique_ptr<RawPeer>> peers;
   const auto ask = [&](std::size_t i) {
-    return peers[i]->send(get("/x")) && peers[i]->receive_until("done").find("done") != std::string::npos;
+    return peers[i]->send(get("/x")) && peers[i]->receive_until("done").contains("done");
   };
   for (std::size_t i = 0; i < 3; ++i) {
     peers.push_back(std::make_unique<RawPeer>(f.port()));
@@ -457,7 +457,7 @@ TEST_CASE("a flood of silent connections keeps no other client out") {
     if (i % 50 != 0) continue;
     RawPeer honest(f.port());
     REQUIRE(honest.send(get("/x")));
-    CHECK(honest.receive_until("done").find("done") != std::string::npos);
+    CHECK(honest.receive_until("done").contains("done"));
   }
 }
 
@@ -469,11 +469,11 @@ TEST_CASE("a client that connects and sends no request times out quickly") {
   std::unique_ptr<RawPeer> served;
   REQUIRE(eventually([&] {  // retries, because the short timeout also applies to this client
     served = std::make_unique<RawPeer>(f.port());
-    return served->send(get("/x")) && served->receive_until("done").find("done") != std::string::npos;
+    return served->send(get("/x")) && served->receive_until("done").contains("done");
   }));
   CHECK(silent.receive_all().empty());  // the server closes before the peer's 30 s timeout
   REQUIRE(served->send(get("/x")));
-  CHECK(served->receive_until("done").find("done") != std::string::npos);
+  CHECK(served->receive_until("done").contains("done"));
 }
 
 TEST_CASE("the client counts the spaces in headers towards its limit") {

@@ -10,7 +10,7 @@ void move_protocol_token(Request& head) {
   if (!websocket::is_upgrade(head)) return;
   std::string token;
   for (auto& [name, value] : head.headers) {
-    if (!iequals(name, "Sec-WebSocket-Protocol") || value.find(kPrefix) == std::string::npos) continue;
+    if (!iequals(name, "Sec-WebSocket-Protocol") || !value.contains(kPrefix)) continue;
     std::vector<std::string> kept;
     for (const std::string& part : split(value, ',')) {
       const std::string_view protocol = trim(part);

@@ -34,7 +34,7 @@ std::string text_of_ip(std::string_view bytes) {
 }
 
 std::optional<IpBytes> bytes_of_ip(const std::string& text) {
-  const std::string ipv6 = text.find(':') == std::string::npos ? "::ffff:" + text : text;
+  const std::string ipv6 = !text.contains(':') ? "::ffff:" + text : text;
   IpBytes bytes{};
   if (inet_pton(AF_INET6, ipv6.c_str(), bytes.data()) != 1) return std::nullopt;
   return bytes;
@@ -76,7 +76,7 @@ Result<ProxySources> ProxySources::parse(const std::vector<std::string>& texts) 
   for (const std::string& text : texts) {
     const std::size_t slash = text.find('/');
     const std::optional<IpBytes> ip = bytes_of_ip(text.substr(0, slash));
-    const std::uint64_t all = text.find(':') == std::string::npos ? 32 : 128;
+    const std::uint64_t all = !text.contains(':') ? 32 : 128;
     const std::uint64_t length =
         slash == std::string::npos ? all : parse_uint64(text.substr(slash + 1)).value_or(0);
     // A length of 0 would let every client choose its address.

@@ -243,7 +243,7 @@ bool parse_target(std::string_view target, std::string& path,
   const std::size_t mark = target.find('?');
   path = target.substr(0, mark);
   // The path is only validated here. The routes decode it.
-  if (path.find('%') != std::string::npos && !url_decode(path, false)) return false;
+  if (path.contains('%') && !url_decode(path, false)) return false;
   query.clear();
   if (mark == std::string_view::npos) return true;
   const std::string_view text = target.substr(mark + 1);

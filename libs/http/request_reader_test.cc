@@ -173,7 +173,7 @@ TEST_CASE("bare line feeds never make a request") {
   const std::string bytes = "GET / HTTP/1.1\nHost: h\n\n";
   CHECK(outcome({bytes}) == "400");
   for (std::size_t i = 1; i < bytes.size(); ++i)
-    CHECK(outcome({bytes.substr(0, i), bytes.substr(i)}).find("GET") == std::string::npos);
+    CHECK(!outcome({bytes.substr(0, i), bytes.substr(i)}).contains("GET"));
 }
 
 TEST_CASE("100 Continue is asked for once, and only while the body is missing") {

@@ -260,7 +260,7 @@ TEST_CASE("malformed and excessive requests get the right status") {
   }
   CHECK(f.raw("GET /1 HTTP/1.1\r\nHost: x\r\n\r\nGET /2 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n",
               "GET /2")
-            .find("GET /2") != std::string::npos);
+            .contains("GET /2"));
   options.header_timeout_ms = 300;
   CHECK(Fixture(options).raw("GET / HTTP/1.1\r\nHost: x\r\n").starts_with("HTTP/1.1 408"));
 }
@@ -294,7 +294,7 @@ TEST_CASE("a port in use is reported in one line") {
   const auto second = serve(options, handle);
   REQUIRE_FALSE(second.ok());
   CHECK(second.error().code == ErrorCode::kUnavailable);
-  CHECK(second.error().message.find("already in use") != std::string::npos);
+  CHECK(second.error().message.contains("already in use"));
 }
 
 TEST_CASE("one server holds a shared port exclusively, and another takes over soon after it stops") {

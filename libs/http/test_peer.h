@@ -62,7 +62,7 @@ class RawPeer {
   }
   std::string receive_until(std::string_view mark) const {
     std::string all;
-    while (all.find(mark) == std::string::npos) {
+    while (!all.contains(mark)) {
       const std::string part = receive();
       if (part.empty()) break;
       all += part;

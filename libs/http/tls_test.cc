@@ -525,7 +525,7 @@ TEST_CASE("peers that never shake hands, or speak plain HTTP, are disconnected")
   REQUIRE(server.ok());
   http::testing::RawPeer silent((*server)->port()), plain((*server)->port());
   plain.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-  CHECK(plain.receive_all().find("HTTP/1.1 200") == std::string::npos);
+  CHECK(!plain.receive_all().contains("HTTP/1.1 200"));
   const auto before = system_clock().now_ms();
   CHECK(silent.receive_all().empty());
   CHECK(system_clock().now_ms() - before < 20'000);  // the server closed before the client timed out
@@ -711,7 +711,7 @@ TEST_CASE("the error for an unusable TLS file names the file") {
     options.tls = tls;
     const auto server = serve(options, whoami);
     REQUIRE_FALSE(server.ok());
-    CHECK(server.error().message.find(named) != std::string::npos);
+    CHECK(server.error().message.contains(named));
   }
 }
 

@@ -284,7 +284,7 @@ Result<void> prepare_shown_chain(SSL_CTX* context, const std::string& ca_path) {
 
 // A match inside of another protocol's name does no harm, because the CA is not secret.
 void show_ca_if_asked(SSL* ssl, std::string_view protocols) {
-  if (protocols.find(kAsksForCa) == std::string_view::npos) return;
+  if (!protocols.contains(kAsksForCa)) return;
   if (void* const chain = SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), shown_chain_index()))
     SSL_set1_chain(ssl, static_cast<STACK_OF(X509)*>(chain));
 }

@@ -29,9 +29,7 @@ std::string_view without_port(std::string_view host) {
 
 std::optional<std::string> choose_protocol(std::string_view offered,
                                            std::span<const std::string_view> supported) {
-  const auto supports = [&](std::string_view name) {
-    return std::find(supported.begin(), supported.end(), name) != supported.end();
-  };
+  const auto supports = [&](std::string_view name) { return std::ranges::contains(supported, name); };
   if (trim(offered).empty()) return supports("") ? std::optional<std::string>("") : std::nullopt;
   for (const std::string_view name : split(offered, ',')) {
     if (supports(trim(name))) return std::string(trim(name));

@@ -154,13 +154,13 @@ TEST_CASE("the error names the refused command, and no other command is applied"
                     DeleteChain{"web"}});
   REQUIRE_FALSE(wrong.ok());
   INFO(wrong.error().message);
-  CHECK(wrong.error().message.find("10.96.0.5 . 17 . 54 : goto nowhere: No such file") != std::string::npos);
-  CHECK(wrong.error().message.find("1 more") != std::string::npos);
+  CHECK(wrong.error().message.contains("10.96.0.5 . 17 . 54 : goto nowhere: No such file"));
+  CHECK(wrong.error().message.contains("1 more"));
   CHECK_FALSE(table.commit({DeleteChain{"other"}}).ok());
   CHECK(wrong.error().refused == std::vector<std::size_t>{1, 2});
   const auto rule = table.commit({AddRule{"web", {InSet{"missing", 3}}}});
   REQUIRE_FALSE(rule.ok());
-  CHECK(rule.error().message.find("chain web the rule: in @missing r3") != std::string::npos);
+  CHECK(rule.error().message.contains("chain web the rule: in @missing r3"));
   CHECK(table.intact().value());
   CHECK(table.remove().ok());
 }

@@ -113,7 +113,7 @@ TEST_CASE("a type error names the field and the expected type") {
   auto exchange = cluster.send("POST", row.collection, row.body);
   INFO(row.body << " -> " << exchange->body());
   CHECK(exchange->status() == 400);
-  CHECK(message_of(exchange).find(row.says) != std::string::npos);
+  CHECK(message_of(exchange).contains(row.says));
 }
 
 // One object with a time that Go cannot read breaks every typed list of its kind, for all clients.
@@ -207,10 +207,10 @@ TEST_CASE("field validation, in JSON and YAML, on create, update and patch") {
     INFO(row.method << " " << row.type << " " << row.body);
     auto strict = cluster.send(row.method, target + "?fieldValidation=Strict&dryRun=All", row.body, row.type);
     CHECK(strict->status() == row.code);
-    CHECK(message_of(strict).find(row.strict) != std::string::npos);
+    CHECK(message_of(strict).contains(row.strict));
     auto warn = cluster.send(row.method, target + "?fieldValidation=Warn&dryRun=All", row.body, row.type);
     CHECK(warn->status() < 300);
-    CHECK(http::find_header(warn->headers(), "Warning").find(row.warning) != std::string_view::npos);
+    CHECK(http::find_header(warn->headers(), "Warning").contains(row.warning));
     auto ignore = cluster.send(row.method, target + "?fieldValidation=Ignore&dryRun=All", row.body, row.type);
     CHECK(ignore->status() < 300);
     CHECK(http::find_header(ignore->headers(), "Warning").empty());
@@ -373,7 +373,7 @@ TEST_CASE("bodies of subresources are objects of their kind") {
     for (const char* body : {"[]", "1", "null", "{", R"({"kind":"Pod"})", R"({"metadata":{"name":7}})"}) {
       INFO(row.target << " " << body);
       const std::string_view text = body;
-      const bool is_valid_options = text == "null" || text.find("metadata") != text.npos;
+      const bool is_valid_options = text == "null" || text.contains("metadata");
       if (row.target == kPods + "/p" && is_valid_options) continue;
       CHECK(cluster.send(row.method, row.target, body)->status() == 400);
     }

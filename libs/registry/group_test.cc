@@ -113,7 +113,7 @@ TEST_CASE("a list, its next page and its watch may come from three servers") {
       std::make_shared<LocalExchange>(make_request("GET", kMaps + "?watch=1&resourceVersion=" + revision));
   group.servers[2]->handle(watch);
   group.json(0, "POST", kMaps, 201, map_with("m9", "1"));
-  CHECK(watch->wait_body([](const std::string& body) { return body.find("\"m9\"") != body.npos; }));
+  CHECK(watch->wait_body([](const std::string& body) { return body.contains("\"m9\""); }));
   std::vector<std::string> events;
   for (const std::string& line : split(watch->body(), '\n')) {
     if (line.empty()) continue;
@@ -185,13 +185,13 @@ TEST_CASE("a server without a quorum refuses consistent reads, and recovers with
   }
   // The watch ends, so that its client reconnects to another api-server.
   for (const std::int64_t ms : {60'000, 5'000}) watch->advance_ms(ms);
-  CHECK(watch->body().find(R"("code":503)") != std::string::npos);
+  CHECK(watch->body().contains(R"("code":503)"));
   watch->close();
   const auto late =
       std::make_shared<TimedExchange>(make_request("GET", kMaps + "?watch=1&resourceVersion=0"));
   group.servers[static_cast<std::size_t>(cut)]->handle(late);
   late->advance_ms(5'000);
-  CHECK(late->body().find(R"("code":503)") != std::string::npos);
+  CHECK(late->body().contains(R"("code":503)"));
   late->close();
   // A read with resourceVersion=0 is served from local data.
   CHECK(group.json(cut, "GET", kMaps + "/m?resourceVersion=0", 200).get_string_path({"data", "k"}) == "1");

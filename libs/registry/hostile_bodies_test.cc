@@ -57,7 +57,7 @@ TEST_CASE("the response to a body with many errors is short") {
   CHECK(pod->body().size() < 100'000);
   const json::Value status = json::parse(pod->body()).value();
   CHECK(status.find_path({"details", "causes"})->as_array().size() == api::StatusCauses::kMax);
-  CHECK(status.get_string("message").find("more errors]") != std::string::npos);
+  CHECK(status.get_string("message").contains("more errors]"));
 
   containers += repeat("," + containers, 20);
   CHECK(
@@ -115,7 +115,7 @@ TEST_CASE("an object of maximum depth works in lists, Tables and watches") {
   // The object no longer matches the selector, so the event has its previous state.
   cluster.json("PATCH", kRevisions + "/deep", 200, R"({"metadata":{"labels":{"a":"c"}}})",
                "application/merge-patch+json");
-  CHECK(watch->wait_body([](const std::string& text) { return text.find("DELETED") != text.npos; }));
+  CHECK(watch->wait_body([](const std::string& text) { return text.contains("DELETED"); }));
   watch->close();
 }
 
@@ -139,6 +139,6 @@ TEST_CASE("an unreadable stored object gives 500 for every verb, and the server 
   request.headers.emplace_back("Accept", table);
   auto watch = std::make_shared<TimedExchange>(std::move(request));
   cluster.registry->handle(watch);
-  CHECK(watch->wait_body([](const std::string& text) { return text.find("ERROR") != text.npos; }));
+  CHECK(watch->wait_body([](const std::string& text) { return text.contains("ERROR"); }));
   watch->close();
 }

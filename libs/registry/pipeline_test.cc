@@ -157,8 +157,8 @@ TEST_CASE("deletion options are checked") {
     auto exchange = cluster.send("DELETE", kMaps + "/m", row.body);
     INFO(row.body << " -> " << exchange->body());
     CHECK(exchange->status() == row.code);
-    CHECK(exchange->body().find(json::write(json::Value(row.says)).substr(1, std::string(row.says).size())) !=
-          std::string::npos);
+    CHECK(exchange->body().contains(
+        json::write(json::Value(row.says)).substr(1, std::string(row.says).size())));
   }
 }
 
@@ -331,9 +331,9 @@ TEST_CASE("node ports: kept, released, asked for, used up") {
   for (const json::Value& port : first.find_path({"spec", "ports"})->as_array())
     used.insert(port.get_int("nodePort"));
   CHECK(used.size() == 6);
-  CHECK(service("b", "NodePort", 5, 422).get_string("message").find("range is full") != std::string::npos);
+  CHECK(service("b", "NodePort", 5, 422).get_string("message").contains("range is full"));
   service("b", "NodePort", 4, 201);
-  CHECK(service("c", "NodePort", 1, 422).get_string("message").find("range is full") != std::string::npos);
+  CHECK(service("c", "NodePort", 1, 422).get_string("message").contains("range is full"));
   // An update keeps the allocated values. A change of type releases them.
   const json::Value same =
       cluster.json("PATCH", kServices + "/a", 200, R"({"metadata":{"labels":{"x":"y"}}})", kMerge);
@@ -367,11 +367,9 @@ TEST_CASE("one namespace cannot take all node ports") {
         R"({"metadata":{"name":")" + name + R"("},"spec":{"type":"NodePort","ports":[)" + list + "]}}");
   };
   cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"other"}})");
-  CHECK(create("default", "all", 2000, 0, 422).get_string("message").find("range is full") !=
-        std::string::npos);
+  CHECK(create("default", "all", 2000, 0, 422).get_string("message").contains("range is full"));
   create("other", "chosen", 32, 31'900, 201);
-  CHECK(create("other", "chosen-too", 1, 31'950, 422).get_string("message").find("from 31744 on") !=
-        std::string::npos);
+  CHECK(create("other", "chosen-too", 1, 31'950, 422).get_string("message").contains("from 31744 on"));
   create("other", "lower", 1, 31'743, 201);
   create("default", "most", 1743 + 32, 0, 201);
   create("default", "one", 1, 0, 422);
@@ -393,9 +391,9 @@ TEST_CASE("a load balancer that stops allocating node ports keeps its ports excl
   };
   CHECK(node_port(post("none", R"({"port":1})", 201)) == 0);
   CHECK(node_port(post("named", R"({"port":1,"nodePort":30100})", 201)) == 30100);
-  CHECK(
-      post("again", R"({"port":1,"nodePort":30100})", 422).get_string("message").find("already allocated") !=
-      std::string::npos);
+  CHECK(post("again", R"({"port":1,"nodePort":30100})", 422)
+            .get_string("message")
+            .contains("already allocated"));
   const json::Value with =
       cluster.json("POST", kServices, 201,
                    R"({"metadata":{"name":"with"},"spec":{"type":"LoadBalancer","ports":[{"port":1}]}})");
@@ -549,7 +547,7 @@ TEST_CASE("clients cannot write the metadata that the server manages") {
   CHECK(created() == at_first);
   CHECK(code(R"({"metadata":{"resourceVersion":"1"}})") == 409);
   CHECK(code(R"({"metadata":{"managedFields":[{"manager":"x"}]}})") == 200);
-  CHECK(cluster.send("GET", kMaps + "/m")->body().find(R"("manager":"x")") == std::string::npos);
+  CHECK(!cluster.send("GET", kMaps + "/m")->body().contains(R"("manager":"x")"));
   CHECK(code(R"({"metadata":{"finalizers":["bad"]}})") == 422);
   CHECK(code(R"({"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"K","name":"n","uid":""}]}})") ==
         422);

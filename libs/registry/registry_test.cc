@@ -111,8 +111,8 @@ TEST_CASE("bad requests change nothing and say what is wrong") {
   auto exchange = cluster.send(row.method, row.target, row.body, row.type);
   INFO(row.method << " " << row.target << " " << row.body << " -> " << exchange->body());
   CHECK((exchange->status() == row.code || (row.code == 400 && exchange->status() == 422 && *row.says == 0)));
-  CHECK(exchange->body().find("\"kind\":\"Status\"") != std::string::npos);
-  CHECK(json::parse(exchange->body())->get_string("message").find(row.says) != std::string::npos);
+  CHECK(exchange->body().contains("\"kind\":\"Status\""));
+  CHECK(json::parse(exchange->body())->get_string("message").contains(row.says));
   CHECK(cluster.store->revision() == before);
 }
 
@@ -121,7 +121,7 @@ TEST_CASE("unknown fields warn by default and are dropped") {
   auto exchange = cluster.send("POST", kMaps, R"({"metadata":{"name":"a"},"foo":1})");
   REQUIRE(exchange->status() == 201);
   CHECK(http::find_header(exchange->headers(), "Warning") == "299 - \"unknown field \\\"foo\\\"\"");
-  CHECK(exchange->body().find("foo") == std::string::npos);
+  CHECK(!exchange->body().contains("foo"));
 }
 
 TEST_CASE("lists page consistently") {
@@ -262,7 +262,7 @@ TEST_CASE("a terminating namespace refuses new objects, and is emptied before it
             .json("PUT", "/api/v1/namespaces/x/finalize", 422,
                   R"({"metadata":{"name":"x"},"spec":{"finalizers":["bad"]}})")
             .get_string("message")
-            .find("spec.finalizers[0]") != std::string::npos);
+            .contains("spec.finalizers[0]"));
   cluster.json("PUT", "/api/v1/namespaces/x/finalize", 200, R"({"metadata":{"name":"x"},"spec":{}})");
   CHECK(cluster.send("GET", "/api/v1/namespaces/x")->status() == 404);
 }
@@ -369,7 +369,7 @@ TEST_CASE("services never share an address") {
   CHECK(port >= 30000);
   CHECK(cluster.json("POST", services, 422, body("b", R"(,"clusterIP":")" + ip + "\""))
             .get_string("message")
-            .find("already allocated") != std::string::npos);
+            .contains("already allocated"));
   CHECK(cluster.send("POST", services, body("b", R"(,"clusterIP":"1.2.3.4")"))->status() == 422);
   cluster.json("DELETE", services + "/a", 200);
   CHECK(cluster.json("POST", services, 201, body("b", R"(,"clusterIP":")" + ip + "\""))
@@ -461,7 +461,7 @@ TEST_CASE("tables, partial metadata and YAML") {
                               {{"Accept", "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io"}});
   CHECK(json::parse(partial->body())->get_string("kind") == "PartialObjectMetadata");
   auto yaml = cluster.send("GET", kMaps + "/a", "", "", {{"Accept", "application/yaml"}});
-  CHECK(yaml->body().find("kind: ConfigMap") != std::string::npos);
+  CHECK(yaml->body().contains("kind: ConfigMap"));
   CHECK(cluster.send("GET", kMaps, "", "", {{"Accept", "application/vnd.kubernetes.protobuf"}})
             ->body()
             .starts_with("k8s"));

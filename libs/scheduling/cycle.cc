@@ -122,7 +122,7 @@ void prefetch_after(Nodes nodes, std::size_t at) {
 void count(Refusal& refusal, const NodeInfo& node, Decision& decision, Refusals& refusals) {
   for (std::string& reason : refusal.reasons) ++decision.reasons[std::move(reason)];
   auto& by = decision.refused_by;
-  if (std::find(by.begin(), by.end(), refusal.by) == by.end()) by.push_back(refusal.by);
+  if (!std::ranges::contains(by, refusal.by)) by.push_back(refusal.by);
   if (refusal.preemption_may_help) refusals.helped_by_preemption.push_back(&node);
 }
 
@@ -235,8 +235,7 @@ Decision decide(const PodInfo& pod, const Cluster& cluster, std::size_t start, s
   };
   // The nominated node is tried first. If the pod fits there by now, no other node is checked.
   const NodeInfo* nominated = wanted == 0 ? nullptr : cluster.node(cluster.nominated_node(pod.key()));
-  if (nominated != nullptr && std::find(nodes.begin(), nodes.end(), nominated) != nodes.end() &&
-      accepts(*nominated))
+  if (nominated != nullptr && std::ranges::contains(nodes, nominated) && accepts(*nominated))
     feasible.push_back(nominated);
   const std::size_t looks = feasible.empty() ? nodes.size() : 0;
   for (std::size_t i = 0; i < looks && feasible.size() < wanted; ++i) {

@@ -178,7 +178,7 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
     identity.cluster = cluster_id_of_store(store_id, make_uuid(system_random()));
   }
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options.local.dir));
-  const bool alone_before = std::find(names.begin(), names.end(), "FORMAT") != names.end();
+  const bool alone_before = std::ranges::contains(names, "FORMAT");
   if (alone_before && (options.join || options.members.size() != 1 || options.member_id != 1)) {
     return make_error(ErrorCode::kInvalidArgument,
                       options.local.dir +
@@ -200,7 +200,7 @@ Result<void> begin_with_own_data(Env& env, GroupStoreOptions* options) {
   if (found.has_value()) return {};
   COX_RETURN_IF_ERROR(check_is_no_member(env, options->local.dir));
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options->local.dir));
-  const bool was_alone = std::find(names.begin(), names.end(), "FORMAT") != names.end();
+  const bool was_alone = std::ranges::contains(names, "FORMAT");
   if (!was_alone || options->join || options->member_id != 1 || options->members.size() < 2) return {};
   std::erase_if(options->members, [](const InitialMember& member) { return member.id != 1; });
   if (options->local.on_event != nullptr)
@@ -306,7 +306,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
 // Adds advice for a full disk. It checks the message, because a lack of file descriptors has the same error
 // code.
 Error with_room(Error error, const std::string& dir) {
-  if (error.message.find("No space left") != std::string::npos)
+  if (error.message.contains("No space left"))
     error.message +=
         ". Free some space on the disk of " + dir + ", but delete nothing in that folder. Then start again";
   return error;
@@ -314,8 +314,7 @@ Error with_room(Error error, const std::string& dir) {
 
 // A disk reports a bad block as an I/O error. Checksums find the damage that it does not report.
 bool means_damage(const Error& error) {
-  return error.code == ErrorCode::kCorruption ||
-         error.message.find(".sst: Input/output error") != std::string::npos;
+  return error.code == ErrorCode::kCorruption || error.message.contains(".sst: Input/output error");
 }
 
 // Adds the advice to rescue the data, for a store that has no other members to copy the data from.
@@ -409,9 +408,7 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
 Result<void> follow_replacement(GroupStoreOptions* options) {
   Env& env = options->local.env != nullptr ? *options->local.env : posix_env();
   COX_ASSIGN_OR_RETURN(const std::optional<Identity> found, load_identity(env, options->local.dir));
-  if (!found.has_value() || std::find(found->instead_of.begin(), found->instead_of.end(),
-                                      options->member_id) == found->instead_of.end())
-    return {};
+  if (!found.has_value() || !std::ranges::contains(found->instead_of, options->member_id)) return {};
   // Earlier releases reused ids after `force-alone`, so the flags may name an earlier member with this
   // member's id.
   std::erase_if(options->members, [&](const InitialMember& member) { return member.id == found->member; });

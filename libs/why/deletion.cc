@@ -206,8 +206,7 @@ void check_namespace(Inquiry& q, const Value& ns, Level level) {
   if (is_true(ns, "NamespaceDeletionDiscoveryFailure"))
     is_explained = q.examine_all(q.list("apiservices.apiregistration.k8s.io", ""));
   const bool has_failed_conversion =
-      text(condition(ns, "NamespaceDeletionContentFailure"), "message").find("conversion webhook") !=
-      std::string::npos;
+      text(condition(ns, "NamespaceDeletionContentFailure"), "message").contains("conversion webhook");
   Strings names;
   for (const std::string& resource : q.source.namespaced_resources()) {
     if (resource.starts_with("events") || !q.may_list(resource, name_of(ns))) continue;

@@ -59,7 +59,7 @@ Result<void> prepare_user(const CertificateOptions& options, const pki::Authorit
 
 void add_name(const std::string& host, pki::CertificateRequest* request) {
   std::vector<std::string>& names = api::is_ipv4(host) ? request->ip_addresses : request->dns_names;
-  if (std::find(names.begin(), names.end(), host) == names.end()) names.push_back(host);
+  if (!std::ranges::contains(names, host)) names.push_back(host);
 }
 
 // `./dev up` records the name of this machine's node, which stays the same when the host name changes.

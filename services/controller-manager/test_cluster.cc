@@ -29,7 +29,7 @@ class Gate {
   void pass(const http::ClientRequest& request) {
     std::unique_lock lock(mutex_);
     ++blocked_;
-    changed_.wait(lock, [&] { return held_.empty() || request.target.find(held_) == std::string::npos; });
+    changed_.wait(lock, [&] { return held_.empty() || !request.target.contains(held_); });
     --blocked_;
   }
   bool is_holding() {
@@ -135,8 +135,7 @@ void TestCluster::release() { parts_->gate.hold(""); }
 std::size_t TestCluster::requests(std::string_view text) const {
   const std::vector<http::ClientRequest> all = parts_->transport->requests();
   return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](const http::ClientRequest& r) {
-    return r.target.find("?watch=") == std::string::npos &&
-           (r.method + " " + r.target).find(text) != std::string::npos;
+    return !r.target.contains("?watch=") && (r.method + " " + r.target).contains(text);
   }));
 }
 

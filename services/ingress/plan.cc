@@ -41,7 +41,7 @@ const char* access_limit(const Ingress& ingress) {
   }
   for (const char* name : {"allowlist-source-range", "whitelist-source-range"}) {
     const std::string ranges = nginx_setting(ingress, name);
-    if (!ranges.empty() && ranges.find("0.0.0.0/0") == std::string::npos) return name;
+    if (!ranges.empty() && !ranges.contains("0.0.0.0/0")) return name;
   }
   return nullptr;
 }

@@ -43,7 +43,7 @@ struct WatchedSecrets {
   std::size_t reads() const { return server->requests().size(); }
   bool fails_with(const std::string& key, const std::string& words) {
     const Result<CertificatePtr> found = secrets.get(key).certificate;
-    return !found.ok() && found.error().message.find(words) != std::string::npos;
+    return !found.ok() && found.error().message.contains(words);
   }
 
   json::Value data = json::Value::object();
@@ -72,7 +72,7 @@ TEST_CASE_METHOD(WatchedSecrets, "only the Secrets that are asked for are read, 
   CHECK(secrets.find("ns/a")->version == "1");
   const std::string target = server->requests().at(0).target;
   CHECK(target.starts_with("/api/v1/namespaces/ns/secrets?"));
-  CHECK(target.find(url_encode("metadata.name=a,type=kubernetes.io/tls")) != std::string::npos);
+  CHECK(target.contains(url_encode("metadata.name=a,type=kubernetes.io/tls")));
   secrets.begin_round(0);
   CHECK(secrets.get("ns/a").certificate.value() == first);
   CHECK(reads() == 1);

@@ -114,9 +114,7 @@ TEST_CASE("no external address captures the traffic between the cluster's machin
         }
         const auto complaints = node.proxy.take_complaints();
         REQUIRE(complaints.size() == (reserved ? 1 : 0));
-        if (reserved)
-          CHECK(complaints[0].message.find("port " + std::to_string(port) + " is reserved") !=
-                std::string::npos);
+        if (reserved) CHECK(complaints[0].message.contains("port " + std::to_string(port) + " is reserved"));
       }
     }
   }
@@ -164,7 +162,7 @@ TEST_CASE("no Service captures the UDP port of the name server") {
     Node node({web(spec)});
     const auto complaints = node.proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
-    CHECK(complaints[0].message.find("port 653 is reserved") != std::string::npos);
+    CHECK(complaints[0].message.contains("port 653 is reserved"));
   }
 }
 
@@ -180,7 +178,7 @@ TEST_CASE("no node port captures the cluster's own ports, whatever range an api-
     }
     const auto complaints = node.proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
-    CHECK(complaints[0].message.find("nodePort " + std::to_string(port)) != std::string::npos);
+    CHECK(complaints[0].message.contains("nodePort " + std::to_string(port)));
   }
 }
 

@@ -40,8 +40,7 @@ Result<void, Failure> FakeKernel::commit(const Transaction& commands) {
   Failure failure(make_error(ErrorCode::kInternal, ""));
   for (std::size_t i = 0; i < commands.size(); ++i) {
     const char* wrong = apply(commands[i]);
-    if (!wrong && !poison.empty() && to_string(commands[i]).find(poison) != std::string::npos)
-      wrong = "poison";
+    if (!wrong && !poison.empty() && to_string(commands[i]).contains(poison)) wrong = "poison";
     if (!wrong) continue;
     failure.message += to_string(commands[i]) + ": " + wrong + "\n";
     failure.refused.push_back(i);

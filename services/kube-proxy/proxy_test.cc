@@ -196,7 +196,7 @@ TEST_CASE("a Service that the kernel refuses is left out until it changes, and t
     const auto complaints = proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
     CHECK(complaints[0].service->metadata.name == "s3");
-    CHECK(complaints[0].message.find("10.244.6.6") != std::string::npos);
+    CHECK(complaints[0].message.contains("10.244.6.6"));
     CHECK(endpoints_of(kernel, 3) == 0);
     CHECK(endpoints_of(kernel, 4) == 2);
     const std::size_t before = kernel.transactions.size();

@@ -47,7 +47,7 @@ TEST_CASE("unusable values are left out and reported") {
     const auto complaints = node.proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
     INFO(complaints[0].message);
-    CHECK(complaints[0].message.find(row.complaint) != std::string::npos);
+    CHECK(complaints[0].message.contains(row.complaint));
   }
 }
 

@@ -121,7 +121,7 @@ TEST_CASE("preemption: a pod gets its victim's node once the victim is gone") {
       harness.now += 10'000;
       second.allocatable.cpu_milli += 1;
       harness.set(second);
-      CHECK(harness.after(0).find("delete") == std::string::npos);
+      CHECK(!harness.after(0).contains("delete"));
     }
   }
   SECTION("the victim cannot be deleted: the pod tries again") {

@@ -21,7 +21,7 @@ std::int64_t delay_ms(int failures) {
 
 Result<Wanted> parse_wanted(std::string text) {
   Wanted out;
-  if (text.size() > kMaxText || text.find('\0') != std::string::npos)
+  if (text.size() > kMaxText || text.contains('\0'))
     return make_error(ErrorCode::kInvalidArgument, "the file is too long or not text");
   const std::vector<std::string> lines = split(text, '\n');
   if (lines.size() > kMaxLines) return make_error(ErrorCode::kInvalidArgument, "the file has too many lines");
@@ -138,7 +138,7 @@ std::string log_tail(std::string_view log) {
   std::vector<std::string> lines = split(log, '\n');
   while (!lines.empty() && trim(lines.back()).empty()) lines.pop_back();
   const auto crash = std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) {
-    return line.find(" E crashed program=") != std::string::npos;
+    return line.contains(" E crashed program=");
   });
   auto first = lines.end() - static_cast<std::ptrdiff_t>(std::min(lines.size(), kPlainLines));
   auto last = lines.end();

@@ -69,8 +69,7 @@ void Sockets::take_back(const Process& daemon, const std::vector<std::string>& a
     Descriptor fd(static_cast<int>(syscall(SYS_pidfd_getfd, daemon.end.get(), number, 0)));
     if (!fd) continue;  // the daemon has closed the socket, or the kernel denies access
     const std::string address = listening_address(fd.get());
-    if (std::find(addresses.begin(), addresses.end(), address) != addresses.end())
-      sockets_.try_emplace(address, std::move(fd));
+    if (std::ranges::contains(addresses, address)) sockets_.try_emplace(address, std::move(fd));
   }
 }
 

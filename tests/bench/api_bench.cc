@@ -139,7 +139,7 @@ double watch_rate(const Target& target, const Options& options) {
     threads.emplace_back([&] {
       Connection connection(target);
       connection.stream(request, [&](std::string_view data) {
-        if (data.find("HTTP/1.1 200") != std::string_view::npos) ready.fetch_add(1);
+        if (data.contains("HTTP/1.1 200")) ready.fetch_add(1);
         std::int64_t seen = 0;
         for (std::size_t at = 0; (at = data.find("\"type\":\"", at)) != std::string_view::npos; at += 8)
           ++seen;

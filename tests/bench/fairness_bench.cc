@@ -95,8 +95,8 @@ class Flood {
   }
   bool ends_streaming_list(Lister& lister, std::string_view data) const {
     constexpr std::string_view kEnd = "initial-events-end";
-    if (lists_.path.find("sendInitialEvents") == std::string::npos) return false;
-    if (lister.tail.append(data).find(kEnd) != std::string::npos) return true;
+    if (!lists_.path.contains("sendInitialEvents")) return false;
+    if (lister.tail.append(data).contains(kEnd)) return true;
     lister.tail.erase(0, lister.tail.size() - std::min(lister.tail.size(), kEnd.size()));
     return false;
   }

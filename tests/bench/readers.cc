@@ -82,7 +82,7 @@ void Readers::read(Reader& reader) {
   if (!reader.connection.drain(&reader.unread))
     fail("the server has closed the watch of a client that reads");
   const std::int64_t now = now_ns();
-  if (!reader.answered && reader.unread.find("\r\n\r\n") != std::string::npos) {
+  if (!reader.answered && reader.unread.contains("\r\n\r\n")) {
     if (!reader.unread.starts_with("HTTP/1.1 200")) fail("a watch was answered: " + reader.unread);
     reader.answered = true;
     ++answered_;

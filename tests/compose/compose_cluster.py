@@ -51,7 +51,7 @@ class Cluster:
         self.home, self.command = home, command
         run_in = f"unix://{os.environ['COXSWAIN_TEST_DOCKER_SOCKET']}"
         context, more = home / "tree", home / "more.yaml"
-        os.environ.update(DOCKER_HOST=run_in, COXSWAIN_BASE=BASE, COMPOSE_FILE=f"{context}/docker/compose.yaml:{more}")
+        os.environ.update(DOCKER_HOST=run_in, COXSWAIN_BASE=BASE, COXSWAIN_BUILDER=BASE, COMPOSE_FILE=f"{context}/docker/compose.yaml:{more}")
         run(ROOT / "docker/make-base", "--load", home.parent / "base.tar", "--name", BASE, timeout=600)
         for folder in ("docker", "tools/dev", "examples"):
             shutil.copytree(ROOT / folder, context / folder)

@@ -63,7 +63,7 @@ class ControlPlane:
         self.bin, self.home, self.command = pathlib.Path(build_dir) / "bin", home, command
         self.conf = home / "admin.conf"
         os.environ["DOCKER_HOST"] = f"unix://{os.environ['COXSWAIN_TEST_DOCKER_SOCKET']}"
-        os.environ.update(COXSWAIN_IMAGE=IMAGE, COXSWAIN_BASE=BASE, COXSWAIN_ADDRESS=ADDRESS, HOME=str(home))
+        os.environ.update(COXSWAIN_IMAGE=IMAGE, COXSWAIN_BASE=BASE, COXSWAIN_BUILDER=BASE, COXSWAIN_ADDRESS=ADDRESS, HOME=str(home))
 
     def prepare(self):
         """Prepares the base image, and a build context with precompiled programs for `up`."""

@@ -81,7 +81,7 @@ TEST_CASE("the counters see quadratic work") {
       std::vector<std::string> texts;
       for (int i = 0; i < n; ++i) {
         std::string text = "0123456789" + std::to_string(10'000 + i);
-        if (std::find(texts.begin(), texts.end(), text) == texts.end()) texts.push_back(text);
+        if (!std::ranges::contains(texts, text)) texts.push_back(text);
       }
     });
   };

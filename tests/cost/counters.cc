@@ -119,7 +119,7 @@ int count_runnable_threads() {
   for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task")) {
     std::string stat;
     std::getline(std::ifstream(thread.path() / "stat"), stat);
-    runnable += stat.find(") R ") != std::string::npos;
+    runnable += stat.contains(") R ");
   }
   return runnable;
 }

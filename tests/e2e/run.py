@@ -51,7 +51,7 @@ def missing(control_plane, runtime):
     if os.geteuid() != 0:
         return "root is needed for containers and nftables"
     tools = [os.environ.get("COXSWAIN_KUBECTL", "kubectl"), "nft", "curl", "ip", "unshare", "node"]
-    packages = {"kubectl": "kubernetes-client", "etcd": "etcd-server", "node": "nodejs"}
+    packages = {"kubectl": "kubernetes-client", "etcd": "etcd-server"}
     for tool in [*tools, *(["etcd", "openssl"] if control_plane == "etcd" else [])]:
         if shutil.which(tool) is None:
             return f"{tool} is not installed" + (f": apt-get install {packages[tool]}" if tool in packages else "")

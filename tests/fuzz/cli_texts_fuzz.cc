@@ -36,7 +36,7 @@ void try_log(std::string_view log) {
     const std::size_t end = shown.find_first_not_of("0123456789;:", at + 2);
     COX_CHECK(end != std::string::npos && shown[at + 1] == '[' && (shown[end] == 'm' || shown[end] == 'K'));
   }
-  COX_CHECK(json::is_utf8(shown) && cli::streams::filtered_log_line(log).find('\r') == std::string::npos);
+  COX_CHECK(json::is_utf8(shown) && !cli::streams::filtered_log_line(log).contains('\r'));
 }
 
 }  // namespace

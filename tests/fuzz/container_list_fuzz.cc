@@ -47,13 +47,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CommandRemover remover;
   remover.feed(text);
   COX_CHECK(remover.text().size() <= text.size());
-  if (text.find(":[") == text.npos) COX_CHECK(remover.text() == text);
+  if (!text.contains(":[")) COX_CHECK(remover.text() == text);
   const auto whole = json::parse(text);
   if (!whole.ok() || !whole->is_array()) return 0;
   for (const json::Value& item : whole->as_array())
     if (!item.is_object()) return 0;
   COX_CHECK(seen.complete && seen.containers.size() == whole->as_array().size());
-  if (text.find("\\u") != text.npos) return 0;  // Docker never writes keys with such escapes
+  if (text.contains("\\u")) return 0;  // Docker never writes keys with such escapes
   for (std::size_t i = 0; i < seen.containers.size(); ++i) {
     for (const char* key : {"Id", "Names", "State", "Labels"}) {
       const json::Value* kept = seen.containers[i].find(key);

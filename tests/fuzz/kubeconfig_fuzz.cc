@@ -34,7 +34,7 @@ std::string values_of(const kubeconfig::Config& c) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
-  if (text.find("dev/") != std::string::npos) return 0;  // reading a device as a key file may hang
+  if (text.contains("dev/")) return 0;  // reading a device as a key file may hang
   const Result<kubeconfig::Config> first = load_text(text);
   // Non-ASCII bytes may be invalid UTF-8, which cannot be written as YAML.
   if (!first.ok() || std::ranges::any_of(values_of(*first), [](unsigned char c) { return c > 127; }))

@@ -150,8 +150,7 @@ void check_probe(const v1::HTTPGetAction& get, const v1::Container& container) {
   const auto probe = http_probe(get, container, "10.0.0.1");
   if (!probe.ok()) return;
   COX_CHECK(is_plain(probe->server()) && is_plain(probe->target) && probe->target[0] == '/');
-  COX_CHECK(probe->target.find(' ') == std::string::npos &&
-            probe->server().find_first_of(" @?#") == std::string::npos);
+  COX_CHECK(!probe->target.contains(' ') && probe->server().find_first_of(" @?#") == std::string::npos);
   for (const auto& [name, value] : probe->headers) COX_CHECK(is_plain(name) && is_plain(value));
   if (const auto next = redirected(*probe, get.path))
     COX_CHECK(next->host == probe->host && is_plain(next->target));

@@ -134,7 +134,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (int i = 0; i < kHostile; ++i) changed.push_back(hostile(i, bytes, made_from));
     COX_CHECK(proxy.sync(around, changed, now += 10'000).ok());
     for (const Complaint& complaint : proxy.take_complaints())
-      COX_CHECK(complaint.message.find("nftables refuses") == std::string::npos);
+      COX_CHECK(!complaint.message.contains("nftables refuses"));
     for (const Address client : {pod, node, *parse_ipv4("198.51.100.7")}) {
       COX_CHECK(kernel.route({client, *parse_ipv4("10.96.0.5"), kVictimPort, 6}).endpoints == own);
       COX_CHECK(kernel.route({client, *parse_ipv4("192.0.2.9"), kVictimPort, 6}).endpoints == own);

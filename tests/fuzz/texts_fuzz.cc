@@ -37,8 +37,7 @@ void read_pattern(const std::string& text) {
   // This alternative never matches, but makes the automaton run the pattern instead of RE2. They may differ
   // only for \B, which RE2 also tries between the bytes of a character.
   const Result<Regex> large = Regex::compile("~.{1000}|" + text);
-  if (large.ok() && text.find("\\B") == std::string::npos)
-    COX_CHECK(large->find(kText).data() == regex->find(kText).data());
+  if (large.ok() && !text.contains("\\B")) COX_CHECK(large->find(kText).data() == regex->find(kText).data());
 }
 
 void read_field(const std::string& text) {

@@ -39,8 +39,7 @@ void check_bytes(std::string_view bytes) {
   for (std::size_t at; (at = bytes.find('\x1b')) != bytes.npos;) {
     COX_CHECK(cli::printable_line(bytes.substr(0, at)) == bytes.substr(0, at));
     const std::size_t end = bytes.find_first_not_of("0123456789;", at + 2);
-    COX_CHECK(end != bytes.npos && bytes[at + 1] == '[' &&
-              std::string_view("HGKm").find(bytes[end]) != bytes.npos);
+    COX_CHECK(end != bytes.npos && bytes[at + 1] == '[' && std::string_view("HGKm").contains(bytes[end]));
     bytes.remove_prefix(end + 1);
   }
   COX_CHECK(bytes.empty());

@@ -49,8 +49,8 @@ class Server {
     answer_ = exchange->body();
     // Kubernetes, too, answers 500 to an applied object that does not fit the schema, and to a new object
     // with a resourceVersion.
-    expect(exchange->status() != 500 || answer_.find("typed patch object") != answer_.npos ||
-           answer_.find("resourceVersion should not be set") != answer_.npos);
+    expect(exchange->status() != 500 || answer_.contains("typed patch object") ||
+           answer_.contains("resourceVersion should not be set"));
     return exchange->status();
   }
   const std::string& answer() const { return answer_; }

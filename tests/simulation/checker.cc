@@ -69,7 +69,7 @@ void Checker::on_stored(const raft::Entry& entry, raft::Term term_before) {
 void Checker::on_commit(const raft::Raft& leader, const raft::Configuration& before, raft::Index index,
                         const std::vector<raft::MemberId>& holders) {
   const auto holds = [&](raft::MemberId id) -> std::optional<bool> {
-    return std::find(holders.begin(), holders.end(), id) != holders.end();
+    return std::ranges::contains(holders, id);
   };
   for (const raft::Configuration* configuration : {&leader.configuration(), &before})
     if (raft::count_votes(*configuration, holds) == raft::Vote::kWon) return;
@@ -228,7 +228,7 @@ void Checker::check_written(const Operation& op) const {
   const auto it = writes_.find(op.revision);
   const auto has = [&](const std::string& key, const std::string& value) {
     const Write wanted{key, value, op.kind == Operation::Kind::kDelete};
-    return it != writes_.end() && std::find(it->second.begin(), it->second.end(), wanted) != it->second.end();
+    return it != writes_.end() && std::ranges::contains(it->second, wanted);
   };
   bool whole = has(op.key, op.value);
   for (std::size_t i = 0; i < op.others.size(); ++i)

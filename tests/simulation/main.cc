@@ -114,7 +114,7 @@ int run_mutants(std::uint64_t from, std::uint64_t count, std::uint64_t jobs, con
   for (int i = 1; i < static_cast<int>(raft::Mutant::kCount); ++i) {
     const auto mutant = static_cast<raft::Mutant>(i);
     if (!only.empty() && only != to_string(mutant)) continue;
-    if (std::find(except.begin(), except.end(), to_string(mutant)) != except.end()) continue;
+    if (std::ranges::contains(except, to_string(mutant))) continue;
     while (running >= jobs) reap();
     (void)try_mutant(mutant, known[to_string(mutant)], from, count);
     ++running;

@@ -376,14 +376,13 @@ void Member::flush(std::uint64_t life) {
 
 void Member::health_changed(store::Health health, const std::string& reason) {
   check_release(reason);
-  if (reason.find("forgotten what they acknowledged") != std::string::npos)
-    outside_.found_forgetful_group(id_, reason);
+  if (reason.contains("forgotten what they acknowledged")) outside_.found_forgetful_group(id_, reason);
   if (outside_.verbose()) note("health " + std::to_string(static_cast<int>(health)) + ": " + reason);
 }
 
 void Member::noticed(const std::string& what) {
   if (outside_.verbose()) note("notices: " + what);
-  if (copy_spoiled_ && what.find("keeps its own") != std::string::npos) return;
+  if (copy_spoiled_ && what.contains("keeps its own")) return;
   if (what.starts_with("old files of the log cannot be deleted")) return;  // the simulated disk has failed
   checker_->on_alarm(what);
 }

@@ -52,7 +52,7 @@ void World::upgrade_one() {
 }
 
 void Member::check_release(const std::string& said) const {
-  if (said.find("this release is too old") == std::string::npos) return;
+  if (!said.contains("this release is too old")) return;
   // A removed member may still get entries from after its removal.
   if (member_->applied().configuration.contains(id_))
     fail("levels", "member " + std::to_string(id_) + " met what its release does not know: " + said);

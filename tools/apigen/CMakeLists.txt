@@ -1,5 +1,5 @@
 coxswain_optimise_less(-Og)
-coxswain_folder(apigen TEST apigen_test DEPS cox_json cox_base PRIVATE_DEPS yaml-cpp)
+coxswain_folder(apigen TEST apigen_test DEPS cox_json cox_base PRIVATE_DEPS ${YAML_CPP_ARCHIVE})
 add_executable(apigen main.cc)
 target_link_libraries(apigen PRIVATE cox_apigen)
 coxswain_precompile(apigen)

@@ -99,8 +99,8 @@ class SchemaWriter {
     if (field.required) out += ", .required = true";
     if (field.pointer) out += ", .nullable = true";
     if (field.keeps_zero) out += ", .keeps_zero = true";
-    if (field.patch_strategy.find("merge") != std::string::npos) out += ", .patch_merge = true";
-    if (field.patch_strategy.find("retainKeys") != std::string::npos) out += ", .patch_retain_keys = true";
+    if (field.patch_strategy.contains("merge")) out += ", .patch_merge = true";
+    if (field.patch_strategy.contains("retainKeys")) out += ", .patch_retain_keys = true";
     if (field.patch_strategy == "replace") out += ", .patch_replace = true";
     if (!field.patch_merge_key.empty()) out += ", .patch_merge_key = " + quote(field.patch_merge_key);
     if (field.list_type == "set") out += ", .list_type = ListType::kSet";

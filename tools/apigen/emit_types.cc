@@ -203,7 +203,7 @@ class TypesWriter {
       if (field.kind == Kind::kStruct) {
         const Schema& inner = *catalogue_.find(field.ref);
         count += is_large(inner) ? 1 : inline_members(inner);
-      } else if (member_type(catalogue_, schema, field).find("std::string") != std::string::npos) {
+      } else if (member_type(catalogue_, schema, field).contains("std::string")) {
         ++count;
       }
     }

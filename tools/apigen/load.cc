@@ -238,8 +238,7 @@ void check_keys(const Catalogue& catalogue) {
       }
     }
     for (const Resource& resource : schema.resources) {
-      const bool stored =
-          std::find(resource.verbs.begin(), resource.verbs.end(), "list") != resource.verbs.end();
+      const bool stored = std::ranges::contains(resource.verbs, "list");
       if (resource.served && stored && resource.columns.empty()) {
         throw BadCatalogue{schema.line, resource.kind + " is served and has no columns"};
       }

@@ -89,8 +89,8 @@ TEST_CASE("the error for a bad catalogue names the line and the problem") {
     const auto loaded = load(replaced(kGood, c.from, c.to));
     REQUIRE_FALSE(loaded.ok());
     INFO(loaded.error().message);
-    CHECK(loaded.error().message.find(c.message) != std::string::npos);
-    CHECK(loaded.error().message.find(".yaml:" + std::to_string(c.line) + ": ") != std::string::npos);
+    CHECK(loaded.error().message.contains(c.message));
+    CHECK(loaded.error().message.contains(".yaml:" + std::to_string(c.line) + ": "));
   }
   CHECK_FALSE(load("").ok());
   CHECK_FALSE(apigen::load_catalogue("/no/such/file").ok());

@@ -17,7 +17,11 @@ as_builder() {
 build_configure() {  # build_configure DIR [cmake options...]
   local dir=$1
   shift
+  # A folder that CMake 3 has configured also remembers the compiler of that time.
+  if grep -qs '^CMAKE_CACHE_MAJOR_VERSION:INTERNAL=3$' "$dir/CMakeCache.txt"; then set -- --fresh "$@"; fi
   if [ ! -f "$dir/build.ninja" ] || [ $# -gt 0 ]; then
+    command -v cmake >/dev/null ||
+      fail "cmake was not found. Install GCC 16 and CMake 4.4, or use docker/compose.yaml, which needs no compiler on this machine"
     say "  configuring" >&2
     as_builder cmake -S "$COXSWAIN_ROOT" -B "$dir" -G Ninja "$@" >"$dir.configure.log" 2>&1 || {
       tail -20 "$dir.configure.log" >&2

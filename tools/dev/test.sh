@@ -77,9 +77,9 @@ test_e2e() {
 test_fuzz() {  # test_fuzz SECONDS [TARGET...]
   local seconds=${1:-} dir=$COXSWAIN_ROOT/build-fuzz names=("${@:2}") name
   [[ "$seconds" =~ ^[1-9][0-9]*$ ]] || fail "usage: ./dev fuzz SECONDS [TARGET...]"
-  command -v clang++ >/dev/null || fail "fuzzing needs clang: apt-get install clang libclang-rt-14-dev"
+  command -v clang++-22 >/dev/null || fail "fuzzing needs clang 22: apt-get install clang-22 libclang-rt-22-dev"
   mkdir -p "$dir"
-  build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DCOXSWAIN_FUZZ=ON \
+  build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_C_COMPILER=clang-22 -DCOXSWAIN_FUZZ=ON \
     -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DCOXSWAIN_UNITS=ON
   build_run "$dir" "${names[@]:-coxswain_fuzz_targets}"
   [ ${#names[@]} -gt 0 ] || names=("$dir"/tests/*_fuzz)
@@ -94,7 +94,7 @@ test_fuzz() {  # test_fuzz SECONDS [TARGET...]
 run_fuzzer() {  # run_fuzzer DIR TARGET OPTION...
   local dir=$1 name=$2
   mkdir -p "$dir/corpus/$name"
-  # In large targets, libFuzzer 14 spends most of its time on entropy and on looking for leaks. Leaks are still reported at the end.
+  # In large targets, libFuzzer spends most of its time on entropy and on looking for leaks. Leaks are still reported at the end.
   UBSAN_OPTIONS=halt_on_error=1 "$dir/tests/$name" "${@:3}" -entropic=0 -detect_leaks=0 -timeout=10 -artifact_prefix="$dir/$name-" \
     "$dir/corpus/$name" "tests/fuzz/corpus/$name" &>"$dir/$name.log" || fail "$name has found a failing input: see $dir/$name.log"
   tail -n 1 "$dir/$name.log"

@@ -15,7 +15,7 @@ import sys
 
 # Licences of libraries that an Apache-2.0 program may link. The GPL without an exception for libraries is not one of them.
 ALLOWED = {"Apache-2.0", "MIT", "BSD-2-Clause", "BSD-3-Clause", "BSD-4-Clause", "BSL-1.0", "Zlib", "bzip2-1.0.6", "curl", "OLDAP-2.8",
-           "LGPL-2+", "LGPL-2.1+", "LGPL-3+", "GPL-3+ WITH GCC-exception-3.1"}
+           "LGPL-2+", "LGPL-2.1+", "LGPL-3+"}
 
 
 def read_list(text):
@@ -72,7 +72,9 @@ def main():
     wrong, packages = [], set()
     for library in libraries_of(programs):
         package = package_of(library)
-        if package is None:
+        if "/libstdc++" in library:
+            wrong.append(f"{library}: link all libraries in C++ statically, or the programs do not start without the compiler (decision 0115)")
+        elif package is None:
             wrong.append(f"{library}: belongs to no Debian package: use one from Debian")
         else:
             packages.add(package)

@@ -157,7 +157,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
     json::Value& inner = value.is_array() ? value.as_array()[i] : (value.as_object().begin() + i)->second;
     prune_parts(part.shape, *last, kept, is_metadata(part), inner);
   }
-  if (std::find(goes.begin(), goes.end(), true) != goes.end()) erase_marked(goes, value);
+  if (std::ranges::contains(goes, true)) erase_marked(goes, value);
 }
 
 }  // namespace

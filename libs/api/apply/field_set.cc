@@ -65,7 +65,7 @@ std::string select(Selection selection, const FieldSet& a, const FieldSet& b) {
 }
 
 std::string unescaped(std::string_view name) {
-  if (name.find('\\') == std::string_view::npos) return std::string(name);
+  if (!name.contains('\\')) return std::string(name);
   const Result<json::Value> text = json::parse("\"" + std::string(name) + "\"");
   return text.ok() && text->is_string() ? text->as_string() : std::string();
 }

@@ -87,9 +87,9 @@ TEST_CASE("every expression in expressions.cases gives its expected result") {
     const std::string found = outcome(line.substr(0, arrow));
     const std::size_t colon =
         wanted.starts_with("error:") || wanted.starts_with("refused:") ? wanted.find(':') + 1 : 0;
-    const bool fits = colon == 0 ? found == wanted
-                                 : found.starts_with(wanted.substr(0, colon)) &&
-                                       found.find(wanted.substr(colon)) != std::string::npos;
+    const bool fits =
+        colon == 0 ? found == wanted
+                   : found.starts_with(wanted.substr(0, colon)) && found.contains(wanted.substr(colon));
     if (!fits) FAIL_CHECK(line << "\ngives " << found);
   }
 }

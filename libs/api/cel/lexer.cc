@@ -82,7 +82,7 @@ Token first_token(std::string_view text) {
   for (const std::string_view symbol : {"==", "!=", "<=", ">=", "&&", "||"}) {
     if (text.starts_with(symbol)) return {.kind = Token::Kind::kSymbol, .text = symbol};
   }
-  const bool known = std::string_view("()[]{}.,:?+-*/%!<>").find(text[0]) != std::string_view::npos;
+  const bool known = std::string_view("()[]{}.,:?+-*/%!<>").contains(text[0]);
   return {.kind = known ? Token::Kind::kSymbol : Token::Kind::kUnknown,
           .text = text.substr(0, std::max<std::size_t>(1, utf8_character(text)))};
 }

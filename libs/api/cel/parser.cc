@@ -161,7 +161,7 @@ SyntaxNode Parser::suffixes(SyntaxNode operand) {
       operand = call(node, {operand});
       continue;
     }
-    const bool is_escaped = node.name.find("__") != std::string_view::npos;
+    const bool is_escaped = node.name.contains("__");
     node.value = text_view(is_escaped ? arena_.copy_text(unescape_field(node.name)) : node.name);
     operand = with(node, {operand});
   }

@@ -296,7 +296,7 @@ bool Machine::equal_lists(const Value& a, const Value& b) {
     if (!place) return false;
     seen[*place] = true;
   }
-  return std::find(seen.begin(), seen.end(), false) == seen.end();
+  return !std::ranges::contains(seen, false);
 }
 
 bool Machine::equal_maps(const Value& a, const Value& b) {

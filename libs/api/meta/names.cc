@@ -63,7 +63,7 @@ constexpr const char* kLabelValue =
 // inet_pton stops at a NUL. Without this check, it would accept "10.0.0.1\0" followed by any text.
 bool is_address(int family, std::string_view text) {
   in6_addr address{};
-  return text.size() < INET6_ADDRSTRLEN && text.find('\0') == std::string_view::npos &&
+  return text.size() < INET6_ADDRSTRLEN && !text.contains('\0') &&
          inet_pton(family, std::string(text).c_str(), &address) == 1;
 }
 
@@ -97,8 +97,8 @@ NameErrors check_path_segment(std::string_view text) {
   if (text == "." || text == "..") return {"may not be '" + std::string(text) + "'"};
   NameErrors errors;
   if (!json::is_utf8(text)) errors.emplace_back("must be UTF-8");
-  if (text.find('/') != std::string_view::npos) errors.emplace_back("may not contain '/'");
-  if (text.find('%') != std::string_view::npos) errors.emplace_back("may not contain '%'");
+  if (text.contains('/')) errors.emplace_back("may not contain '/'");
+  if (text.contains('%')) errors.emplace_back("may not contain '%'");
   if (std::any_of(text.begin(), text.end(), [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; }))
     errors.emplace_back("may not contain control characters");
   // Kubernetes has no limit here. But a name appears in paths and continue tokens, whose length is limited.
@@ -180,7 +180,7 @@ NameErrors check_port_name(std::string_view text) {
   if (!std::any_of(text.begin(), text.end(), [](char c) { return c >= 'a' && c <= 'z'; })) {
     errors.emplace_back("must contain at least one letter (a-z)");
   }
-  if (text.find("--") != std::string_view::npos) errors.emplace_back("must not contain consecutive hyphens");
+  if (text.contains("--")) errors.emplace_back("must not contain consecutive hyphens");
   if (!text.empty() && (text.front() == '-' || text.back() == '-')) {
     errors.emplace_back("must not begin or end with a hyphen");
   }

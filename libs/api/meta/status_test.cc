@@ -53,7 +53,7 @@ TEST_CASE("a Status reports a bounded number of causes and counts the rest") {
   CHECK(causes.total() == 5001);
   const Status status = invalid({"", "Pod"}, "x", std::move(causes));
   CHECK(status.causes.size() == StatusCauses::kMax);
-  CHECK(status.message.find("spec: message 99, and 4901 more errors]") != std::string::npos);
+  CHECK(status.message.contains("spec: message 99, and 4901 more errors]"));
 
   StatusCauses long_ones;
   long_ones.push_back({"FieldValueInvalid", std::string(1'000'000, 'x'), std::string(1'000'000, 'y')});

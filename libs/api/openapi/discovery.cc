@@ -35,8 +35,7 @@ std::tuple<int, std::int64_t, std::int64_t, std::string_view> rank_of(std::strin
 std::vector<std::string_view> groups_of(const Resources& resources) {
   std::vector<std::string_view> groups;
   for (const Resource* resource : resources) {
-    if (!resource->group.empty() &&
-        std::find(groups.begin(), groups.end(), resource->group) == groups.end()) {
+    if (!resource->group.empty() && !std::ranges::contains(groups, resource->group)) {
       groups.push_back(resource->group);
     }
   }
@@ -47,8 +46,7 @@ std::vector<std::string_view> groups_of(const Resources& resources) {
 std::vector<std::string_view> versions_of(const Resources& resources, std::string_view group) {
   std::vector<std::string_view> versions;
   for (const Resource* resource : resources) {
-    if (resource->group == group &&
-        std::find(versions.begin(), versions.end(), resource->version) == versions.end()) {
+    if (resource->group == group && !std::ranges::contains(versions, resource->version)) {
       versions.push_back(resource->version);
     }
   }

@@ -78,7 +78,7 @@ bool copy_name(const Value& from, std::string_view key, Value& to) {
 
 bool copy_choice(const Value& from, std::string_view key, std::initializer_list<std::string_view> choices,
                  Value& to) {
-  if (std::ranges::find(choices, text_in(from, key)) == choices.end()) return false;
+  if (!std::ranges::contains(choices, text_in(from, key))) return false;
   copy_text(from, key, to);
   return true;
 }

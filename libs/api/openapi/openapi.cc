@@ -22,7 +22,7 @@ using Resources = std::vector<const Resource*>;
 constexpr std::string_view kMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
 bool has_verb(const Resource& resource, std::string_view verb) {
-  return std::find(resource.verbs.begin(), resource.verbs.end(), verb) != resource.verbs.end();
+  return std::ranges::contains(resource.verbs, verb);
 }
 
 // The type of a kind in the group and version of a subresource. Such kinds have no resource of their own.
@@ -82,7 +82,7 @@ json::Value named_operation(const Operation& how, const Resource& resource, std:
                             bool connects = false) {
   constexpr std::string_view kName = "/{name}/";
   const std::string group = group_in_names(resource.group);
-  const bool in_namespace = path.find("{namespace}") != path.npos;
+  const bool in_namespace = path.contains("{namespace}");
   std::string id = (connects ? "connect" : how.name) + group + camel_case(resource.version);
   if (connects) id += camel_case(how.method);
   if (std::string_view(how.verb) == "deletecollection") id += "Collection";
@@ -361,7 +361,7 @@ class DocumentWriter {
   void set_path(const std::string& path, json::Value item) {
     if (item.as_object().empty()) return;
     for (const std::string_view variable : {"{namespace}", "{name}", "{path}"}) {
-      if (path.find(variable) != std::string::npos)
+      if (path.contains(variable))
         item["parameters"].push_back(parameter(variable.substr(1, variable.size() - 2), "path", "string"));
     }
     paths_.set(path, std::move(item));

@@ -64,7 +64,7 @@ void run(const Case& c, const Apply& apply) {
     REQUIRE_FALSE(result.ok());
     CHECK(std::to_string(result.error().code) == expected.substr(0, 3));
     INFO(result.error().message);
-    CHECK(result.error().message.find(expected.substr(4)) != std::string::npos);
+    CHECK(result.error().message.contains(expected.substr(4)));
     return;
   }
   if (!result.ok()) FAIL(result.error().message);

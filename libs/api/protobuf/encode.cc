@@ -133,7 +133,7 @@ class Transcoder {
     }
     const std::size_t from = at_;
     std::string_view written = json_.substr(from + 1, json_.find('"', from + 1) - from - 1);
-    const bool has_escapes = written.find('\\') != std::string_view::npos;
+    const bool has_escapes = written.contains('\\');
     if (has_escapes) written = json::string_at(json_, from);
     at_ = std::min(json_.size(), from + written.size() + 2);
     if (!has_escapes) return written;

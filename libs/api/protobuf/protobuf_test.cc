@@ -111,7 +111,7 @@ TEST_CASE("the error for an unknown kind names the kind") {
   body += std::string("\x0a\x0b\x0a\x02v1\x12\x05Thing", 13);
   const auto decoded = api::protobuf::decode(body);
   REQUIRE_FALSE(decoded.ok());
-  CHECK(decoded.error().message.find("Thing") != std::string::npos);
+  CHECK(decoded.error().message.contains("Thing"));
 }
 
 // A 0.5 MB body of objects in objects once overflowed the stack: each envelope began at depth 0.
@@ -124,7 +124,7 @@ TEST_CASE("objects inside objects share one depth limit") {
     if (levels == 10)
       CHECK(error_of(body) == "");
     else
-      CHECK(error_of(body).find("nested too deeply") != std::string::npos);
+      CHECK(error_of(body).contains("nested too deeply"));
   }
   const std::string deep(100, '[');
   CHECK(error_of(envelope("apps/v1", "ControllerRevision",
@@ -134,9 +134,8 @@ TEST_CASE("objects inside objects share one depth limit") {
 TEST_CASE("text that is not UTF-8 is refused, as it could not be read back") {
   for (const char* bad : {"x\xff", "\xc0\x80", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\xe2\x82"}) {
     INFO(bad);
-    CHECK(error_of(envelope("v1", "ConfigMap", bytes_field(1, bytes_field(1, bad)))).find("UTF-8") !=
-          std::string::npos);
-    CHECK(error_of(envelope("v1", "ConfigMap", data_entry(bad, "v"))).find("UTF-8") != std::string::npos);
+    CHECK(error_of(envelope("v1", "ConfigMap", bytes_field(1, bytes_field(1, bad)))).contains("UTF-8"));
+    CHECK(error_of(envelope("v1", "ConfigMap", data_entry(bad, "v"))).contains("UTF-8"));
     CHECK(error_of(envelope("v1", "ConfigMap", data_entry("k", bad))) != "");
   }
   CHECK(error_of(envelope("v1", "ConfigMap", data_entry("k", "\xf0\x9f\x98\x80 \xc3\xa9"))) == "");
@@ -158,8 +157,7 @@ TEST_CASE("maps keep the last entry of a key, in less than quadratic time") {
 TEST_CASE("a small body cannot allocate a huge number of values") {
   std::string containers;
   for (int i = 0; i < 600'000; ++i) containers += bytes_field(2, "");
-  CHECK(error_of(envelope("v1", "Pod", bytes_field(2, containers))).find("too many values") !=
-        std::string::npos);
+  CHECK(error_of(envelope("v1", "Pod", bytes_field(2, containers))).contains("too many values"));
 }
 
 TEST_CASE("embedded JSON texts share one allowance of values") {
@@ -188,7 +186,7 @@ TEST_CASE("the last value of a field wins, even if it is empty") {
 TEST_CASE("a field of the wrong wire type is refused") {
   const std::string name = bytes_field(1, bytes_field(1, "name"));
   const std::string fixed64("\x19\1\2\3\4\5\6\7\x08", 9);  // Secret.type = 3, a string
-  CHECK(error_of(envelope("v1", "Secret", name + fixed64)).find("wrong wire type") != std::string::npos);
+  CHECK(error_of(envelope("v1", "Secret", name + fixed64)).contains("wrong wire type"));
 }
 
 TEST_CASE("encoding keeps escapes, negative numbers, old times and the unions of schemas") {

@@ -14,7 +14,7 @@ struct Parsed {
 };
 
 std::optional<Parsed> parse(std::string_view ip) {
-  if (ip.size() > INET6_ADDRSTRLEN || ip.find('\0') != std::string_view::npos) return std::nullopt;
+  if (ip.size() > INET6_ADDRSTRLEN || ip.contains('\0')) return std::nullopt;
   const std::string text(ip);
   Parsed out;
   in_addr v4{};
@@ -79,7 +79,7 @@ NameErrors check_canonical_ip(std::string_view text) {
   NameErrors errors = check_ip(text);
   if (!errors.empty()) return errors;
   const std::string canonical = canonical_ip(text);
-  if (text.find(':') != std::string_view::npos && canonical.find(':') == std::string::npos)
+  if (text.contains(':') && !canonical.contains(':'))
     errors.push_back("must not be an IPv4-mapped IPv6 address");
   else if (canonical != text)
     errors.push_back("must be in canonical form (\"" + canonical + "\")");
@@ -92,8 +92,7 @@ NameErrors check_host(std::string_view text) {
   if (!name.empty() && name.back() == '.') name.remove_suffix(1);  // the final dot of an FQDN
   const bool good = !name.empty() && name.size() <= 253 &&
                     std::all_of(name.begin(), name.end(), host_character) && name.front() != '.' &&
-                    name.front() != '-' && name.back() != '.' && name.back() != '-' &&
-                    name.find("..") == std::string_view::npos;
+                    name.front() != '-' && name.back() != '.' && name.back() != '-' && !name.contains("..");
   if (good) return {};
   return {"must be an IP address or a DNS name"};
 }

@@ -37,12 +37,11 @@ std::optional<Cidr> parse_cidr(std::string_view text) {
   const std::string address(text.substr(0, slash));
   const std::string_view length = text.substr(slash + 1);
   const std::optional<std::uint64_t> bits = parse_uint64(length);
-  if (!bits || length.size() > 3 || (length.size() > 1 && length.front() == '0') ||
-      address.find('\0') != std::string::npos) {
+  if (!bits || length.size() > 3 || (length.size() > 1 && length.front() == '0') || address.contains('\0')) {
     return std::nullopt;
   }
   Cidr cidr;
-  cidr.is_ipv6 = address.find(':') != std::string::npos;
+  cidr.is_ipv6 = address.contains(':');
   if (inet_pton(cidr.is_ipv6 ? AF_INET6 : AF_INET, address.c_str(), cidr.bytes.data()) != 1 ||
       *bits > (cidr.is_ipv6 ? 128u : 32u)) {
     return std::nullopt;

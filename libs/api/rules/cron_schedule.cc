@@ -111,7 +111,7 @@ Result<Field> read_expression(std::string_view expression, const Bounds& bounds)
   if (parts.size() > 2) return bad("too many slashes: " + std::string(expression));
   if (parts.size() == 2) {
     COX_ASSIGN_OR_RETURN(step, number(parts[1]));
-    if (range.find('-') == std::string_view::npos) last = bounds.last;  // "5/10" is "5-59/10"
+    if (!range.contains('-')) last = bounds.last;  // "5/10" is "5-59/10"
   }
   COX_RETURN_IF_ERROR(check_range(expression, bounds, first, last, step));
   return Field{bits_of(first, last, step), any && step == 1};

@@ -121,14 +121,13 @@ std::string complete_name(std::string_view reference) {
                                      std::any_of(first.begin(), first.end(), is_upper));
   if (is_host && first != "docker.io" && first != "index.docker.io") return name;
   const std::string path = is_host ? name.substr(slash + 1) : name;
-  return "docker.io/" + std::string(path.find('/') == std::string::npos ? "library/" : "") + path;
+  return "docker.io/" + std::string(!path.contains('/') ? "library/" : "") + path;
 }
 
 }  // namespace
 
 std::string tagged_image_name(std::string_view reference) {
-  const bool complete =
-      reference.find('@') != std::string_view::npos || tag_separator(reference) != std::string_view::npos;
+  const bool complete = reference.contains('@') || tag_separator(reference) != std::string_view::npos;
   return std::string(reference) + (complete ? "" : ":latest");
 }
 
@@ -163,7 +162,7 @@ std::string image_digest(std::string_view reference, const std::vector<std::stri
   const std::string repository = image_repository(reference);
   std::string first;
   for (const std::string& name : names) {
-    if (name.find('@') == std::string::npos) continue;
+    if (!name.contains('@')) continue;
     if (image_repository(name) == repository) return name;
     if (first.empty()) first = name;
   }

@@ -29,7 +29,7 @@ std::size_t find_outside(std::string_view text, std::string_view wanted, std::si
       if (c == quote) quote = 0;
     } else if (c == '\'' || c == '"') {
       quote = c;
-    } else if (depth == 0 && wanted.find(c) != std::string_view::npos) {
+    } else if (depth == 0 && wanted.contains(c)) {
       return i;
     } else {
       depth += c == '[' ? 1 : c == ']' ? -1 : 0;

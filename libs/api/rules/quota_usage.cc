@@ -24,7 +24,7 @@ Quantity one() { return Quantity::from_int(1); }
 
 template <std::size_t N>
 bool is_one_of(std::string_view name, const std::array<std::string_view, N>& names) {
-  return std::find(names.begin(), names.end(), name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 // --- pods ------------------------------------------------------------------------------------------
@@ -34,7 +34,7 @@ constexpr std::array<std::string_view, 3> kCompute = {"cpu", "memory", "ephemera
 // Whether this is an extended resource, such as "example.com/gpu".
 bool is_extended(std::string_view name) {
   if (name.starts_with(kImplicitDevices)) return true;
-  return name.find('/') != std::string_view::npos && name.find("kubernetes.io/") == std::string_view::npos;
+  return name.contains('/') && !name.contains("kubernetes.io/");
 }
 
 bool pods_use(std::string_view name) {

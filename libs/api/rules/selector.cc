@@ -192,8 +192,7 @@ std::optional<Requirement::Op> label_operator(std::string_view name) {
 }
 
 bool holds(Requirement::Op op, const std::vector<std::string>& values, const std::string* value) {
-  return holds(op, values, value,
-               value != nullptr && std::find(values.begin(), values.end(), *value) != values.end());
+  return holds(op, values, value, value != nullptr && std::ranges::contains(values, *value));
 }
 
 bool Requirement::matches(const std::string* value) const {

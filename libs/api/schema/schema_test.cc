@@ -32,7 +32,7 @@ const Field& field_of(const char* type_name, const char* field_name) {
 }
 
 bool contains(std::span<const std::string_view> list, std::string_view item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
+  return std::ranges::contains(list, item);
 }
 
 }  // namespace

@@ -272,7 +272,7 @@ Result<void> check_tag_lines(std::string_view text) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   int lines = 0;
   for (std::size_t i = text.find(kName); i != std::string_view::npos; i = text.find(kName, i + 1)) {
-    if (i != 0 && kEndsOfLines.find(text[i - 1]) == std::string_view::npos) continue;
+    if (i != 0 && !kEndsOfLines.contains(text[i - 1])) continue;
     if (++lines > kMost) return invalid("yaml: too many %TAG lines");
     // Handles and prefixes are ASCII, so the first byte from kEndsOfLines ends the line.
     if (text.substr(i, kLongest + 1).find_first_of(kEndsOfLines) == std::string_view::npos &&
@@ -284,7 +284,7 @@ Result<void> check_tag_lines(std::string_view text) {
 
 Result<std::vector<json::Value>> documents_of(std::string_view text, const ParseOptions& options,
                                               bool plain_words) {
-  if (text.find('\0') != std::string_view::npos) return invalid("yaml: control characters are not allowed");
+  if (text.contains('\0')) return invalid("yaml: control characters are not allowed");
   COX_RETURN_IF_ERROR(check_tag_lines(text));
   std::vector<json::Value> documents;
   Parser parser(text);

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 
 bool is_one_of(std::string_view text, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), text) != words.end();
+  return std::ranges::contains(words, text);
 }
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -112,9 +112,7 @@ bool is_timestamp(std::string_view text) {
     while (i < text.size() && is_digit(text[i]) && i - start < most) ++i;
     return i > start;
   };
-  const auto skip = [&](std::string_view any) {
-    return i < text.size() && any.find(text[i]) != std::string_view::npos && ++i > 0;
-  };
+  const auto skip = [&](std::string_view any) { return i < text.size() && any.contains(text[i]) && ++i > 0; };
   if (!number(2) || !skip("-") || !number(2)) return false;
   if (i == text.size()) return true;
   const bool has_zone = text[i] != ' ';
@@ -133,7 +131,7 @@ json::Value resolve_scalar(std::string_view text) {
   const char first = text[0];
   if (first != '-' && first != '+' && first != '.' && !is_digit(first)) return json::Value(text);
   std::string plain(text);
-  if (text.find('_') != std::string_view::npos) {
+  if (text.contains('_')) {
     if (first == '.' && !(text.size() > 1 && is_digit(text[1]))) return json::Value(text);
     plain.erase(std::remove(plain.begin(), plain.end(), '_'), plain.end());
   }

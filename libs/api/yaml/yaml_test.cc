@@ -375,7 +375,7 @@ TEST_CASE("alias expansion is limited to a few times the input size") {
   for (int i = 0; i < 10'000; ++i) text += "- *a\n";
   const auto parsed = yaml::parse(text);
   REQUIRE_FALSE(parsed.ok());
-  CHECK(parsed.error().message.find("aliases make the document many times larger") != std::string::npos);
+  CHECK(parsed.error().message.contains("aliases make the document many times larger"));
   std::string documents;
   for (int i = 0; i < 1000; ++i)
     documents += "a: &a " + std::string(100, 'x') + "\nl: [*a,*a,*a,*a,*a,*a,*a,*a]\n---\n";

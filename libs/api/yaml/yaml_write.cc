@@ -45,7 +45,7 @@ bool is_printable(std::uint32_t code) {
 bool is_base_60(std::string_view text) {
   const auto digit = [](char c) { return c >= '0' && c <= '9'; };
   if (!text.empty() && (text[0] == '+' || text[0] == '-')) text.remove_prefix(1);
-  if (text.empty() || !digit(text[0]) || text.find(':') == std::string_view::npos) return false;
+  if (text.empty() || !digit(text[0]) || !text.contains(':')) return false;
   std::size_t i = 0;
   while (i < text.size() && (digit(text[i]) || text[i] == '_')) ++i;
   while (i < text.size() && text[i] == ':') {
@@ -73,7 +73,7 @@ bool has_indicator(std::string_view text) {
     return text[i - 1] == ' ' || text[i - 1] == '\t' || text[i - 1] == '\n';
   };
   if (text.starts_with("---") || text.starts_with("...")) return true;
-  if (std::string_view("#,[]{}&*!|>'\"%@`").find(text[0]) != std::string_view::npos) return true;
+  if (std::string_view("#,[]{}&*!|>'\"%@`").contains(text[0])) return true;
   if ((text[0] == '?' || text[0] == '-') && blank_after(0)) return true;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] == ':' && blank_after(i)) return true;
@@ -92,8 +92,7 @@ Style style_of(std::string_view text, bool is_key) {
     i += c.bytes;
   }
   if (!printable || space_before_break) return Style::kDoubleQuoted;
-  if (text.find('\n') != std::string_view::npos)
-    return text.back() == ' ' || is_key ? Style::kDoubleQuoted : Style::kLiteral;
+  if (text.contains('\n')) return text.back() == ' ' || is_key ? Style::kDoubleQuoted : Style::kLiteral;
   if (!reads_as_string(text)) return Style::kDoubleQuoted;
   if (text.front() == ' ' || text.back() == ' ' || has_indicator(text)) return Style::kSingleQuoted;
   return Style::kPlain;

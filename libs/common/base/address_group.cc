@@ -8,7 +8,7 @@ namespace coxswain {
 
 std::string address_group(const std::string& ip) {
   in6_addr address{};
-  if (ip.find(':') == std::string::npos || inet_pton(AF_INET6, ip.c_str(), &address) != 1) return ip;
+  if (!ip.contains(':') || inet_pton(AF_INET6, ip.c_str(), &address) != 1) return ip;
   if (IN6_IS_ADDR_V4MAPPED(&address)) return ip;
   return hex_encode({reinterpret_cast<const char*>(&address), 8}) + "/64";
 }

@@ -158,7 +158,7 @@ TEST_CASE("uuids are version 4 and seeded randomness repeats") {
   CHECK(uuid == make_uuid(*b));
   CHECK(uuid == "63cbe1e4-5932-4dd7-844c-3cd7f43c661c");
   CHECK(uuid[14] == '4');
-  CHECK(std::string("89ab").find(uuid[19]) != std::string::npos);
+  CHECK(std::string("89ab").contains(uuid[19]));
   CHECK(make_name_suffix(*a).size() == 5);
 }
 

@@ -96,7 +96,7 @@ TEST_CASE("a crash logs its reason and stack, and the process dies from the orig
     REQUIRE(first_line != std::string::npos);
     CHECK(first_line < 2100);
     CHECK(end.log.find("Z E crashed program=\"daemon\"") == 23);
-    CHECK(end.log.substr(0, first_line + 1).find(row.says) != std::string::npos);
+    CHECK(end.log.substr(0, first_line + 1).contains(row.says));
     CHECK(end.log.find("crashed", first_line) == std::string::npos);  // one report
     CHECK(end.log.find("common_test(", first_line) != std::string::npos);
   }

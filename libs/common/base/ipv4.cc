@@ -9,8 +9,7 @@ namespace coxswain {
 std::optional<Ipv4Address> parse_ipv4(std::string_view text) {
   in_addr address{};
   // inet_pton stops at a zero byte.
-  if (text.find('\0') != std::string_view::npos ||
-      ::inet_pton(AF_INET, std::string(text).c_str(), &address) != 1)
+  if (text.contains('\0') || ::inet_pton(AF_INET, std::string(text).c_str(), &address) != 1)
     return std::nullopt;
   return ntohl(address.s_addr);
 }

@@ -48,7 +48,7 @@ PassedSockets& PassedSockets::of_process() {
 }
 
 Result<int> PassedSockets::take(const std::string& ip, std::uint16_t port) {
-  const std::string host = ip.find(':') == std::string::npos ? ip : "[" + ip + "]";
+  const std::string host = !ip.contains(':') ? ip : "[" + ip + "]";
   const std::string wanted = host + ":" + std::to_string(port);
   const std::lock_guard guard(mutex_);
   for (auto fd = left_.begin(); fd != left_.end(); ++fd) {

@@ -19,7 +19,7 @@ std::string group_mounted_at(const std::string& point, std::string_view mountinf
 std::string read_mounts_of_groups() {
   std::string out;
   for (const std::string& line : split(read_file("/proc/self/mountinfo").value_or(""), '\n'))
-    if (line.find(" /sys/fs/cgroup") != std::string::npos) out += line + "\n";
+    if (line.contains(" /sys/fs/cgroup")) out += line + "\n";
   return out;
 }
 
@@ -47,7 +47,7 @@ GroupFolder find_control_group(std::string_view groups, const std::string& contr
                                const std::string& mount) {
   GroupFolder unified;
   for (const ControlGroup& group : parse_control_groups(groups)) {
-    if (("," + group.controllers + ",").find("," + controller + ",") != std::string::npos)
+    if (("," + group.controllers + ",").contains("," + controller + ","))
       return {mount + "/" + controller, group.path};
     if (group.controllers.empty()) unified = {mount, group.path, true};
   }

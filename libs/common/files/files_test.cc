@@ -263,7 +263,7 @@ TEST_CASE("files: open_inside cannot escape from its folder") {
 TEST_CASE("files: a file is replaced as a whole, or stays as it was") {
   const Scratch scratch;
   const std::string path = scratch.path + "/state";
-  CHECK(read_file(path).error().message.find(path) != std::string::npos);
+  CHECK(read_file(path).error().message.contains(path));
   const std::string text("a\0b\n", 4);
   for (const Durability durability : {Durability::kSynced, Durability::kRemade}) {
     REQUIRE(write_file_atomic(path, text, 0600, durability).ok());

@@ -14,7 +14,7 @@ namespace {
 using Outcome = Parsed::Outcome;
 
 bool has(const std::vector<std::string>& words, const std::string& word) {
-  return std::find(words.begin(), words.end(), word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 // Each assign() returns "" on success, and otherwise a description of the expected value.

@@ -339,7 +339,7 @@ std::string without_low_surrogates(std::string_view text) {
 class Builder {
  public:
   Builder(std::string_view text, const ParseOptions& options)
-      : options_(options), sizes_(text), has_unicode_escapes_(text.find("\\u") != std::string_view::npos) {
+      : options_(options), sizes_(text), has_unicode_escapes_(text.contains("\\u")) {
     stack_.reserve(kUsualDepth);
   }
 
@@ -411,7 +411,7 @@ class Builder {
 
   // The result is valid until the next call.
   std::string_view valid_text(std::string_view text) {
-    if (!has_unicode_escapes_ || text.find('\xed') == std::string_view::npos) return text;
+    if (!has_unicode_escapes_ || !text.contains('\xed')) return text;
     return repaired_ = without_low_surrogates(text);
   }
 

@@ -86,7 +86,7 @@ TEST_CASE("malformed text is refused with a position") {
     const auto parsed = json::parse(text);
     INFO(text);
     REQUIRE_FALSE(parsed.ok());
-    CHECK(parsed.error().message.find("at byte") != std::string::npos);
+    CHECK(parsed.error().message.contains("at byte"));
   }
   CHECK_FALSE(json::parse(std::string_view("{}\0{}", 5)).ok());
 }

@@ -42,7 +42,7 @@ TEST_CASE("a saved kubeconfig loads with the same values") {
   CHECK(loaded->user == config.user);
   CHECK(loaded->ns == "007");
   CHECK(loaded->token == "t: #1");
-  CHECK(read_file(dir.path + "/sub/k.conf")->find("namespace: \"007\"") != std::string::npos);
+  CHECK(read_file(dir.path + "/sub/k.conf")->contains("namespace: \"007\""));
   CHECK(loaded->ca_pem == "CA");
   CHECK(loaded->certificate_pem == "CERT");
   CHECK(loaded->key_pem == "KEY");
@@ -84,7 +84,7 @@ TEST_CASE("errors say what is wrong") {
     INFO(text);
     const auto loaded = kubeconfig::load(dir.file("bad", text));
     REQUIRE_FALSE(loaded.ok());
-    CHECK(loaded.error().message.find(expected) != std::string::npos);
+    CHECK(loaded.error().message.contains(expected));
   }
   CHECK_FALSE(kubeconfig::load(dir.path + "/nothing").ok());
 }
@@ -102,7 +102,7 @@ TEST_CASE("errors name the file and why it cannot be used") {
   CHECK(said(missing).find("no kubeconfig found (" + missing + ")") == 0);
   // A file in place of the parent folder simulates an unreadable path, as after `sudo ./dev up`.
   const std::string unreadable = dir.file("file", "x: y") + "/admin.conf";
-  CHECK(said(unreadable).find(unreadable) != std::string::npos);
+  CHECK(said(unreadable).contains(unreadable));
   const std::string text = dir.file("text", "no kubeconfig at all");
   CHECK(said(text) == text + " is not a kubeconfig");
   const std::string other = dir.file("pod.yaml", "kind: Pod");

@@ -45,7 +45,7 @@ bool is_dns_name(const std::string& name) {
   constexpr std::size_t kMost = 253;
   return !name.empty() && name.size() <= kMost && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("-_.*").find(c) != std::string_view::npos;
+           std::string_view("-_.*").contains(c);
   });
 }
 
@@ -68,7 +68,7 @@ Result<void> add_alternative_names(X509* certificate, const CertificateRequest& 
   }
   for (const std::string& ip : request.ip_addresses) {
     ASN1_OCTET_STRING* const address = a2i_IPADDRESS(ip.c_str());
-    if (address == nullptr || ip.find('\0') != std::string::npos) {
+    if (address == nullptr || ip.contains('\0')) {
       ASN1_OCTET_STRING_free(address);
       return make_error(ErrorCode::kInvalidArgument, "\"" + ip + "\" is not an IP address");
     }

@@ -185,7 +185,7 @@ TEST_CASE("a certificate is reissued when necessary") {
     REQUIRE(pki::ensure_certificate(dir.path, "apiserver", *ca, server_request(), kNowMs).ok());
   }
   CHECK(*read_file(made->certificate_path) != first);
-  CHECK(read_file(made->certificate_path)->find("BEGIN CERTIFICATE") != std::string::npos);
+  CHECK(read_file(made->certificate_path)->contains("BEGIN CERTIFICATE"));
 }
 
 TEST_CASE("special characters in a name cannot inject another name") {

@@ -1,1 +1,1 @@
-coxswain_folder(regex TEST regex_test DEPS cox_base PRIVATE_DEPS ${RE2_LINK_LIBRARIES})
+coxswain_folder(regex TEST regex_test DEPS cox_base PRIVATE_DEPS ${RE2_ARCHIVE})

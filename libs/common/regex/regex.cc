@@ -164,8 +164,7 @@ bool Regex::has_valid_syntax(std::string_view pattern) {
 std::size_t Regex::syntax_work(std::string_view pattern) {
   // If the pattern ignores case, RE2 searches each range of characters for their other cases.
   constexpr std::size_t kLeastWork = 100, kWorkOfFoldedByte = 64;
-  const bool may_fold =
-      pattern.find("(?") != std::string_view::npos && pattern.find('i') != std::string_view::npos;
+  const bool may_fold = pattern.contains("(?") && pattern.contains('i');
   return kLeastWork + pattern.size() * (may_fold ? kWorkOfFoldedByte : 1) + repetitions_in(pattern) +
          unicode_classes_in(regex::in_syntax_of_re2(pattern)) * kSizeOfUnicodeClass * (may_fold ? 4 : 1);
 }

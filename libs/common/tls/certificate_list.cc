@@ -163,7 +163,7 @@ bool is_plain_name(std::string_view name) {
     while (!set.at_end()) {
       Reader pair(set.element(kSequence));
       pair.element(kIdentifier);
-      if (pair.at_end() || kStringTags.find(pair.left().front()) == std::string_view::npos) return false;
+      if (pair.at_end() || !kStringTags.contains(pair.left().front())) return false;
       const char tag = pair.left().front();
       const auto is_hidden = [tag](unsigned char c) {
         return c < 0x20 || c == 0x7f || (c > 0x7f && tag == kTeletex);
@@ -179,8 +179,7 @@ bool has_whole_names(std::string_view alternative_names) {
   constexpr std::string_view kNameTags = "\xa0\x81\x82\xa3\xa4\xa5\x86\x87\x88";
   Reader value(alternative_names);
   Reader names(value.element(kSequence));
-  while (!names.at_end() && kNameTags.find(names.left().front()) != std::string_view::npos)
-    names.element(names.left().front());
+  while (!names.at_end() && kNameTags.contains(names.left().front())) names.element(names.left().front());
   return value.ok() && value.at_end() && names.ok() && names.at_end();
 }
 

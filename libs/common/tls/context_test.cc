@@ -40,8 +40,8 @@ TEST_CASE("errors explain why certificate files cannot be used") {
                                other->key_path}}) {
       REQUIRE_FALSE(row.said.ok());
       INFO(row.said.error().message);
-      CHECK(row.said.error().message.find(row.names + ": ") != std::string::npos);
-      CHECK(row.said.error().message.find("unknown error") == std::string::npos);
+      CHECK(row.said.error().message.contains(row.names + ": "));
+      CHECK(!row.said.error().message.contains("unknown error"));
     }
   }
   const auto context = tls::make_context(tls::Role::kClient);

@@ -28,7 +28,7 @@ std::string check_subject(const json::Value& request, const std::string& signer)
       pki::requested_names(base64_decode(request.get_string_path({"spec", "request"})).value_or(""));
   if (!names.ok()) return "failed to parse CSR: " + names.error().message;
   const std::vector<std::string>& groups = names->organizations;
-  if (std::find(groups.begin(), groups.end(), "system:masters") == groups.end()) return {};
+  if (!std::ranges::contains(groups, "system:masters")) return {};
   return "use of " + signer + " signer with system:masters group is not allowed";
 }
 

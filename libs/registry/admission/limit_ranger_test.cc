@@ -110,13 +110,13 @@ TEST_CASE("LimitRanger limits how much its defaults can enlarge a pod") {
   json::Value item = parsed(R"({"type":"Container"})");
   for (int i = 0; i < 1'000; ++i) item["default"].set("example.com/r" + std::to_string(i), "1");
   json::Value copy = pod;
-  CHECK(admit(range(json::write(item)), {"", "pods"}, copy).find("too many defaults") != std::string::npos);
+  CHECK(admit(range(json::write(item)), {"", "pods"}, copy).contains("too many defaults"));
   std::string ranges;
   for (int i = 0; i < 1'000; ++i) {
     ranges += (i == 0 ? "" : ",") +
               range(R"({"type":"Container","default":{"example.com/r)" + std::to_string(i) + R"(":"1"}})");
   }
-  CHECK(admit(ranges, {"", "pods"}, pod).find("too many defaults") != std::string::npos);
+  CHECK(admit(ranges, {"", "pods"}, pod).contains("too many defaults"));
 }
 
 TEST_CASE("a list of a LimitRange has at most 10,000 resources") {
@@ -128,8 +128,7 @@ TEST_CASE("a list of a LimitRange has at most 10,000 resources") {
     return cluster.json("POST", "/api/v1/namespaces/default/limitranges", status,
                         range(R"({"type":"Container","max":{)" + amounts + "}}"));
   };
-  CHECK(create(10'001, 422).get_string("message").find("spec.limits[0].max: Too many: 10001") !=
-        std::string::npos);
+  CHECK(create(10'001, 422).get_string("message").contains("spec.limits[0].max: Too many: 10001"));
   const json::Value stored = create(10'000, 201);
   CHECK(stored.find_path({"spec", "limits"})->as_array().front().find_path({"defaultRequest", "a/r9999"}) !=
         nullptr);

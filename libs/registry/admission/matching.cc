@@ -43,7 +43,7 @@ bool fits(const json::Value& rule, const AdmissionRequest& request, const Resour
   const std::string scope = rule.get_string("scope", "*");
   if (scope != "*" && scope != (resource.namespaced ? "Namespaced" : "Cluster")) return false;
   const json::Array& names = json::list_at(rule, "resourceNames");
-  return names.empty() || std::find(names.begin(), names.end(), json::Value(request.name)) != names.end();
+  return names.empty() || std::ranges::contains(names, json::Value(request.name));
 }
 
 bool names_version(const json::Value& rule, const Resource& resource) {
@@ -55,8 +55,7 @@ bool is_equivalent(const Resource& other, const AdmissionRequest& request) {
   const Resource& own = *request.entry->resource;
   if (!other.served || other.plural != own.plural || key_prefix(other, "") != key_prefix(own, ""))
     return false;
-  return request.subresource.empty() || std::find(other.subresources.begin(), other.subresources.end(),
-                                                  request.subresource) != other.subresources.end();
+  return request.subresource.empty() || std::ranges::contains(other.subresources, request.subresource);
 }
 
 api::ApiResult<api::LabelSelector> selector_at(const json::Value& holder, std::string_view member) {

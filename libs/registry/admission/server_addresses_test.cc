@@ -9,8 +9,7 @@ namespace {
 
 // A later plugin refuses all external addresses for the user of these tests.
 bool leaves_servers_alone(const FindObject& find, const json::Value* old, json::Value& service) {
-  return run_admission(Context{}, find, {"", "services", "", old}, service).find("api-server") ==
-         std::string::npos;
+  return !run_admission(Context{}, find, {"", "services", "", old}, service).contains("api-server");
 }
 
 }  // namespace

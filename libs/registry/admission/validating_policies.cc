@@ -30,8 +30,7 @@ std::string message_of(PolicyRun& run, const json::Value& validation, const Poli
     const Result<json::Value> made = run.run(expression);
     const std::string_view text =
         made.ok() && made->is_string() ? trim(made->as_string()) : std::string_view();
-    if (!text.empty() && text.size() <= kMaxMessageBytes && text.find('\n') == std::string_view::npos)
-      return std::string(text);
+    if (!text.empty() && text.size() <= kMaxMessageBytes && !text.contains('\n')) return std::string(text);
   }
   const std::string message(trim(validation.get_string("message")));
   return !message.empty() ? message

@@ -142,7 +142,7 @@ TEST_CASE("the answers of webhooks are checked") {
                                     ? std::to_string(verdict->denial->code) + " " + verdict->denial->message
                                     : "allowed with " + std::to_string(verdict->patch.size());
     INFO(row.response << " -> " << outcome);
-    CHECK(outcome.find(row.outcome) != std::string::npos);
+    CHECK(outcome.contains(row.outcome));
   }
 }
 

@@ -111,7 +111,7 @@ Result<AuditPolicy::Rule> read_audit_rule(const json::Value& given, const json::
 }
 
 bool admits(const AuditPolicy::Texts& list, std::string_view text) {
-  return list.empty() || std::ranges::find(list, text) != list.end();
+  return list.empty() || std::ranges::contains(list, text);
 }
 
 bool covers_resource(const AuditPolicy::Resources& rule, const Access& access) {

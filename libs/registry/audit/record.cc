@@ -80,7 +80,7 @@ std::string audited_uri(const http::Request& head, const Access& access, bool sh
   for (const auto& [key, value] : head.query) {
     if (key == "command" || key == "labelSelector" || key == "fieldSelector") continue;
     // The API has no such parameter, but clients of OAuth may send their token as `access_token`.
-    add(key, to_lower(key).find("token") == std::string::npos ? std::string_view(value) : "");
+    add(key, !to_lower(key).contains("token") ? std::string_view(value) : "");
   }
   return uri;
 }

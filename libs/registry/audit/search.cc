@@ -79,7 +79,7 @@ std::deque<json::Value> search_file(const Call& call, const AuditFile& audit_fil
   const bool is_refusals = &audit_file == &call.core.options.auditor->settings.refusals;
   std::ifstream file(audit_file.name(age));
   for (std::string line; std::getline(file, line) && !call.exchange->closed() && !call.core.stopping;) {
-    if (line.find(query.query_value("resource")) == std::string::npos) continue;
+    if (!line.contains(query.query_value("resource"))) continue;
     Result<json::Value> event = json::parse(line);
     if (!event.ok() || !event->is_object()) continue;
     // Most answers follow their arrival at once. keep_latest() handles the others.

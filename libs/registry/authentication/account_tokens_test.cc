@@ -132,15 +132,15 @@ TEST_CASE("the use of a pod's extended token after its first hour is counted and
   CHECK(cluster.ask(extended) == 200);
   clock.advance_ms(5'000);
   CHECK(cluster.ask(long_lived) == 200);
-  CHECK(recorded().find("stale-token") == std::string::npos);
+  CHECK(!recorded().contains("stale-token"));
   CHECK(cluster.ask(extended) == 200);
-  CHECK(recorded().find(note) != std::string::npos);
+  CHECK(recorded().contains(note));
   const std::string metrics = cluster.users.call("GET", "/metrics").body;
-  CHECK(metrics.find("\nserviceaccount_valid_tokens_total 1\n") != std::string::npos);
-  CHECK(metrics.find("\nserviceaccount_stale_tokens_total 1\n") != std::string::npos);
+  CHECK(metrics.contains("\nserviceaccount_valid_tokens_total 1\n"));
+  CHECK(metrics.contains("\nserviceaccount_stale_tokens_total 1\n"));
   cluster.json("POST", "/apis/authentication.k8s.io/v1/tokenreviews", 201,
                R"({"spec":{"token":")" + extended + "\"}}");
-  CHECK(recorded().find(note) != std::string::npos);
+  CHECK(recorded().contains(note));
 }
 
 TEST_CASE("a TokenReview returns the token's matching audiences, and accepts at most 100") {

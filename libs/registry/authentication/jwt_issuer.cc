@@ -34,13 +34,11 @@ Error bad_claims(std::string why) { return make_error(ErrorCode::kUnauthenticate
 cel::Environment environment_of(std::string_view variable) {
   const cel::TypePtr text = cel::simple_type(cel::Kind::kString), texts = cel::list_type(text);
   cel::Environment out;
-  out.declare(std::string(variable),
-              variable == "claims"
-                  ? cel::map_type(text, cel::simple_type(cel::Kind::kDyn))
-                  : cel::object_type("kubernetes.UserInfo", {{"extra", cel::map_type(text, texts)},
-                                                             {"groups", texts},
-                                                             {"uid", text},
-                                                             {"username", text}}));
+  const cel::TypePtr claims = cel::map_type(text, cel::simple_type(cel::Kind::kDyn));
+  const cel::TypePtr user = cel::object_type(
+      "kubernetes.UserInfo",
+      {{"extra", cel::map_type(text, texts)}, {"groups", texts}, {"uid", text}, {"username", text}});
+  out.declare(std::string(variable), variable == "claims" ? claims : user);
   return out;
 }
 
@@ -103,12 +101,12 @@ Result<void> read_mappings(const json::Value& given, JwtIssuer& out) {
 bool trusts_unverified_email(const json::Value& given) {
   std::string expressions = given.get_string_path({"claimMappings", "username", "expression"});
   std::erase_if(expressions, [](char c) { return c == '?' || c == ' ' || c == '\n'; });
-  if (expressions.find("claims.email") == std::string::npos) return false;
+  if (!expressions.contains("claims.email")) return false;
   for (const json::Value& rule : json::list_at(given, "claimValidationRules"))
     expressions += rule.get_string("expression");
   for (const json::Value& extra : json::list_at_path(given, {"claimMappings", "extra"}))
     expressions += extra.get_string("valueExpression");
-  return expressions.find("email_verified") == std::string::npos;
+  return !expressions.contains("email_verified");
 }
 
 Result<JwtIssuer> read_issuer(const json::Value& given) {

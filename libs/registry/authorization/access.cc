@@ -132,8 +132,7 @@ bool allows(const PolicyRule& rule, const Access& access) {
   if (!has(rule.verbs, access.verb)) return false;
   if (!access.path.empty()) return has_path(rule.paths, access.path);
   return has(rule.groups, access.group) && has_resource(rule.resources, access) &&
-         (rule.names.empty() ||
-          std::find(rule.names.begin(), rule.names.end(), access.name) != rule.names.end());
+         (rule.names.empty() || std::ranges::contains(rule.names, access.name));
 }
 
 const PolicyRule* find_uncovered(const std::vector<PolicyRule>& owned,

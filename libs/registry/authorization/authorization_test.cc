@@ -64,8 +64,9 @@ TEST_CASE("users have the permissions of a role for as long as their binding exi
   UserCluster cluster;
   const std::string refused = cluster.as("jane", "GET", kPods);
   CHECK(refused.starts_with("403"));
-  CHECK(refused.find(R"(pods is forbidden: User \"jane\" cannot list resource \"pods\" in API group \"\" )"
-                     R"(in the namespace \"default\")") != std::string::npos);
+  CHECK(
+      refused.contains(R"(pods is forbidden: User \"jane\" cannot list resource \"pods\" in API group \"\" )"
+                       R"(in the namespace \"default\")"));
   CHECK(cluster.as("jane", "GET", "/apis").starts_with("200"));  // every user may read discovery
   CHECK(cluster.as("jane", "GET", "/metrics").starts_with("403"));
 
@@ -86,14 +87,14 @@ TEST_CASE("users have the permissions of a role for as long as their binding exi
                        R"(","resource":"pods"}}})");
     CAPTURE(answer);
     CHECK(answer.starts_with("201"));
-    return answer.find(R"("allowed":true)") != std::string::npos;
+    return answer.contains(R"("allowed":true)");
   };
   CHECK(can("list"));
   CHECK_FALSE(can("delete"));
   const std::string rules =
       cluster.as("jane", "POST", "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews",
                  R"({"spec":{"namespace":"default"}})");
-  CHECK(rules.find(R"("resources":["pods","configmaps"])") != std::string::npos);
+  CHECK(rules.contains(R"("resources":["pods","configmaps"])"));
 
   cluster.json("DELETE", kRbac + "/namespaces/default/rolebindings/b", 200);
   CHECK(cluster.soon("jane", kPods, "403"));
@@ -124,7 +125,7 @@ TEST_CASE("read-only users cannot run commands in containers") {
     CAPTURE(way);
     const std::string refused = cluster.as("jane", "GET", kPods + way);
     CHECK(refused.starts_with("403"));
-    CHECK(refused.find("cannot create resource") != std::string::npos);
+    CHECK(refused.contains("cannot create resource"));
   }
 }
 
@@ -184,7 +185,7 @@ TEST_CASE("users can grant only what they have") {
   const std::string more =
       cluster.as("jane", "POST", roles, R"({"metadata":{"name":"c"},"rules":[)" + rule(R"("delete")") + "]}");
   CHECK(more.starts_with("403"));
-  CHECK(more.find("attempting to grant RBAC permissions not currently held") != std::string::npos);
+  CHECK(more.contains("attempting to grant RBAC permissions not currently held"));
   CHECK(cluster.as("jane", "POST", bindings, binding("john", "granter", "d")).starts_with("201"));
   CHECK(cluster.as("jane", "POST", bindings, binding("jane", "cluster-admin", "e")).starts_with("403"));
 }

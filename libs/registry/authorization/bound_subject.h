@@ -17,7 +17,7 @@ struct BoundSubject {
 
   auto operator<=>(const BoundSubject&) const = default;
   bool includes(const UserInfo& user) const {
-    return is_group ? std::ranges::find(user.groups, name) != user.groups.end() : user.name == name;
+    return is_group ? std::ranges::contains(user.groups, name) : user.name == name;
   }
 };
 

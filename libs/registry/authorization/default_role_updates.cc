@@ -67,7 +67,7 @@ bool add_selectors(json::Value& role, const json::Value& wanted) {
   bool added = false;
   for (const json::Value& selector : selectors_of(wanted)) {
     const json::Array& known = selectors_of(role);
-    if (std::find(known.begin(), known.end(), selector) != known.end()) continue;
+    if (std::ranges::contains(known, selector)) continue;
     role["aggregationRule"]["clusterRoleSelectors"].push_back(selector);
     added = true;
   }

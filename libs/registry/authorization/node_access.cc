@@ -12,7 +12,7 @@ namespace coxswain::registry {
 namespace {
 
 bool is_one_of(std::string_view text, std::initializer_list<std::string_view> list) {
-  return std::find(list.begin(), list.end(), text) != list.end();
+  return std::ranges::contains(list, text);
 }
 
 Permission allowed_if(bool condition) { return condition ? Permission::kAllowed : Permission::kRefused; }
@@ -34,8 +34,7 @@ bool is_from_kube_proxy(const json::Value& event) {
 std::optional<std::string_view> node_of(const UserInfo& user) {
   const std::string_view prefix = pki::kNodeUserPrefix;
   if (!user.name.starts_with(prefix) || user.name.size() == prefix.size()) return std::nullopt;
-  if (std::find(user.groups.begin(), user.groups.end(), pki::kNodesGroup) == user.groups.end())
-    return std::nullopt;
+  if (!std::ranges::contains(user.groups, pki::kNodesGroup)) return std::nullopt;
   return std::string_view(user.name).substr(prefix.size());
 }
 

@@ -109,10 +109,9 @@ TEST_CASE("a node may read as soon as a pod is bound or gets an ephemeral contai
   CHECK(
       cluster.ask("n1", "GET", secret)
           ->body()
-          .find(
+          .contains(
               R"(secrets \"x\" is forbidden: User \"system:node:n1\" cannot get resource \"secrets\" in API group )"
-              R"(\"\" in the namespace \"default\": no relationship found between node 'n1' and this object)") !=
-      std::string::npos);
+              R"(\"\" in the namespace \"default\": no relationship found between node 'n1' and this object)"));
   cluster.json("POST", kPods + "/p/binding", 201, R"({"metadata":{"name":"p"},"target":{"name":"n1"}})");
   CHECK(cluster.get("n1", secret) == 200);
   CHECK(cluster.get("n1", map) == 403);
@@ -135,7 +134,7 @@ TEST_CASE("a node may read as soon as a pod is bound or gets an ephemeral contai
     const auto review = cluster.ask(node, "POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
                                     R"({"spec":{"resourceAttributes":{"namespace":"default","verb":"get",)"
                                     R"("resource":"secrets","name":"x"}}})");
-    CHECK((review->body().find(R"("allowed":true)") != std::string::npos) == (node == "n1"));
+    CHECK((review->body().contains(R"("allowed":true)")) == (node == "n1"));
   }
 }
 
@@ -250,9 +249,9 @@ TEST_CASE("a node cannot make its pods name other objects") {
     const std::string resource = use.object.substr(0, use.object.find('/'));
     const std::string refusal = resource == "secrets" ? "a mirror pod may not reference "
                                                       : R"(node \"n1\" can not create pods that reference )";
-    CHECK(mirror(use.spec)->body().find(refusal + resource) != std::string::npos);
+    CHECK(mirror(use.spec)->body().contains(refusal + resource));
   }
-  CHECK(mirror(volume(R"("hostPath":{"path":"/a"})"))->body().find("pods/mirror") != std::string::npos);
+  CHECK(mirror(volume(R"("hostPath":{"path":"/a"})"))->body().contains("pods/mirror"));
   cluster.json("POST", kPods, 201,
                R"({"metadata":{"name":"p","annotations":{"kubernetes.io/config.mirror":"x"}},)"
                R"("spec":{"nodeName":"n1",)" +

@@ -23,7 +23,7 @@ constexpr std::size_t kLargeBytes = 64 << 10, kMostBytesAtOnce = 4 << 20;
 // Returns "" for a cluster-wide object.
 std::string_view namespace_of(std::string_view key) {
   key.remove_prefix(key.find('/', kPrefix.size()) + 1);
-  return key.find('/') == key.npos ? "" : key.substr(0, key.find('/'));
+  return !key.contains('/') ? "" : key.substr(0, key.find('/'));
 }
 
 // Moves the entries that must wait to the result. Each namespace may use `most_bytes`, and so may all large

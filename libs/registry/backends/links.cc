@@ -142,7 +142,7 @@ bool stays_below_prefix(std::string_view link, std::string_view path, const Link
   if (std::ranges::any_of(link, [](unsigned char c) { return c <= ' ' || c == '\\'; })) return false;
   if (const std::string api = "https://" + places.client_host + "/"; link.starts_with(api))
     link.remove_prefix(api.size() - 1);
-  if (link.substr(0, link.find('/')).find(':') != link.npos) return false;  // it has a scheme
+  if (link.substr(0, link.find('/')).contains(':')) return false;  // it has a scheme
   // Go resolves the decoded path if the link has a character that should have been escaped, such as `{`.
   const std::optional<std::string> decoded = url_decode(link);
   return decoded && resolves_below_prefix(link, path, places) &&

@@ -191,7 +191,7 @@ class WebhookCaller::Impl {
       if (!url.starts_with(kScheme))
         return make_error(ErrorCode::kInvalidArgument, "the URL of the webhook must begin with https://");
       open.server.base_url = url.substr(0, url.find_first_of("/?#", kScheme.size()));
-      if (open.server.base_url.find('@') != std::string::npos)
+      if (open.server.base_url.contains('@'))
         return make_error(ErrorCode::kInvalidArgument,
                           "the URL of the webhook must not have a user name or password");
       const std::size_t end = url.find_first_of("?#");

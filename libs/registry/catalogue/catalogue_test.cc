@@ -61,7 +61,7 @@ TEST_CASE("a kind that is published while the server runs is served like the oth
   CHECK_FALSE(made.get_string_path({"metadata", "uid"}).empty());
   const json::Value wrong =
       cluster.json("POST", kPath, 400, R"({"kind":"Shirt","metadata":{"name":"b"},"spec":{"color":5}})");
-  CHECK(wrong.get_string("message").find("color") != std::string::npos);
+  CHECK(wrong.get_string("message").contains("color"));
   const json::Value patched = cluster.json("PATCH", kPath + "/a", 200, R"({"spec":{"color":"blue"}})",
                                            "application/merge-patch+json");
   CHECK(patched.get_string_path({"spec", "color"}) == "blue");

@@ -52,7 +52,7 @@ DocumentCache::Document DocumentCache::get_bulky(const std::string& key,
   const auto at = bulky_.find(key);
   Bulky known = at == bulky_.end() ? Bulky() : at->second;
   lock.unlock();
-  if (known.builds > 0 && known_etags.find(known.etag) != std::string_view::npos)
+  if (known.builds > 0 && known_etags.contains(known.etag))
     return {std::make_shared<const std::string>(), known.etag};
   Document document{known.in_use.lock(), known.etag};
   if (document.bytes != nullptr) return document;

@@ -39,9 +39,9 @@ api::ApiResult<http::Response> console_response(const http::Request& request) {
                       {"Cross-Origin-Resource-Policy", "same-origin"},
                       {"Referrer-Policy", "same-origin"},
                       {"X-Content-Type-Options", "nosniff"}};
-  if (http::find_header(request.headers, "If-None-Match").find(file->etag) != std::string_view::npos) {
+  if (http::find_header(request.headers, "If-None-Match").contains(file->etag)) {
     response.status = 304;
-  } else if (http::find_header(request.headers, "Accept-Encoding").find("gzip") != std::string_view::npos) {
+  } else if (http::find_header(request.headers, "Accept-Encoding").contains("gzip")) {
     response.headers.emplace_back("Content-Encoding", "gzip");
     response.body.push_back(http::Chunk::literal(file->gzipped));
   } else {

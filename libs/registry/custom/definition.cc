@@ -160,7 +160,7 @@ void warn_of_finalizers(const json::Value* old, const json::Value& object,
   const auto names_without_path = [](const json::Value& of) {
     std::set<std::string_view> names;
     for (const json::Value& name : json::list_at_path(of, {"metadata", "finalizers"})) {
-      if (name.is_string() && name.as_string().find('/') == std::string::npos) names.insert(name.as_string());
+      if (name.is_string() && !name.as_string().contains('/')) names.insert(name.as_string());
     }
     return names;
   };
@@ -171,7 +171,7 @@ void warn_of_finalizers(const json::Value* old, const json::Value& object,
       continue;
     warnings.push_back("metadata.finalizers: \"" + std::string(name) +
                        "\": prefer a domain-qualified finalizer name" +
-                       (name.find('.') == std::string_view::npos ? "" : " including a path (/)") +
+                       (!name.contains('.') ? "" : " including a path (/)") +
                        " to avoid accidental conflicts with other finalizer writers");
   }
 }

@@ -43,7 +43,7 @@ std::string path_of(const CustomKind& kind, std::string_view key) {
 
 bool is_being_deleted(const store::Entry& entry) {
   const std::string_view text = metadata_text(entry.value);
-  if (text.find("\"deletionTimestamp\"") == std::string_view::npos) return false;
+  if (!text.contains("\"deletionTimestamp\"")) return false;
   // Parses the metadata to be sure, because the text that was found may be a label key.
   const Result<json::Value> metadata = json::parse(text);
   return metadata.ok() && metadata->find("deletionTimestamp") != nullptr;

@@ -148,8 +148,7 @@ bool has_invalid_ca_bundle(const json::Value& definition) {
   const std::string bundle =
       definition.get_string_path({"spec", "conversion", "webhook", "clientConfig", "caBundle"});
   // The certificates are not parsed here, because a hostile one can take seconds.
-  return !bundle.empty() &&
-         base64_decode(bundle).value_or("").find("-----BEGIN CERTIFICATE-----") == std::string::npos;
+  return !bundle.empty() && !base64_decode(bundle).value_or("").contains("-----BEGIN CERTIFICATE-----");
 }
 
 bool is_built_in_group(std::string_view group) {

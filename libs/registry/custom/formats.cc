@@ -71,7 +71,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 // address counts, too.
 bool is_dotted_address(std::string_view text) {
   const std::string address = api::without_leading_zeros(text);
-  return api::is_ipv4(address) || (api::is_ipv6(address) && address.find('.') != std::string::npos);
+  return api::is_ipv4(address) || (api::is_ipv6(address) && address.contains('.'));
 }
 
 template <std::size_t kDigits>

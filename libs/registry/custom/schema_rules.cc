@@ -21,7 +21,7 @@ constexpr char kMapKeys[] = "x-kubernetes-list-map-keys";
 constexpr char kMapType[] = "x-kubernetes-map-type";
 
 bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 // Most empty values count as absent, as in Kubernetes, because Go clients cannot tell the two apart.

@@ -77,8 +77,7 @@ struct Shop : Cluster {
   std::shared_ptr<LocalExchange> watch(const std::string& target) {
     auto exchange = std::make_shared<LocalExchange>(make_request("GET", target + "?watch=true"));
     registry->handle(exchange);
-    REQUIRE(exchange->wait_body(
-        [](const std::string& body) { return body.find("ADDED") != std::string::npos; }, 60'000));
+    REQUIRE(exchange->wait_body([](const std::string& body) { return body.contains("ADDED"); }, 60'000));
     return exchange;
   }
   std::size_t count(const std::string& target) {
@@ -208,8 +207,7 @@ TEST_CASE("a schema change applies to the next request and to stored objects, an
   const auto watch = shop.watch(kShirts);
   shop.ask("PATCH", kDefinition, 200, "{'metadata':{'labels':{'a':'b'}}}");
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'later'}}");
-  CHECK(watch->wait_body([](const std::string& body) { return body.find("later") != std::string::npos; },
-                         60'000));
+  CHECK(watch->wait_body([](const std::string& body) { return body.contains("later"); }, 60'000));
 
   const std::string fields = "'/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/";
   shop.ask("PATCH", kDefinition, 200,

@@ -251,9 +251,7 @@ class Checker {
   }
 
   void check_choices(const json::Array& choices, const json::Value& value, const DocumentPath& place) {
-    if (!spend(choices.size()) || std::find(choices.begin(), choices.end(), value) != choices.end() ||
-        !fail())
-      return;
+    if (!spend(choices.size()) || std::ranges::contains(choices, value) || !fail()) return;
     std::string text = "Unsupported value: " + json::write_start(value, kShownBytes) + ": supported values: ";
     for (const json::Value& choice : choices) {
       if (text.size() > StatusCauses::kMaxTextBytes) break;

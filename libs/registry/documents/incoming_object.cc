@@ -174,7 +174,7 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
     Result<json::Value> parsed = parse_json(body, wanted);
     if (!parsed.ok()) {
       const std::string& why = parsed.error().message;
-      const bool is_deep = why.find("exceeded max depth") != std::string::npos;
+      const bool is_deep = why.contains("exceeded max depth");
       return api::bad_request((is_deep ? "the body is nested too deeply: " : "the body is not valid JSON: ") +
                               why);
     }

@@ -7,8 +7,8 @@ namespace coxswain::registry {
 
 // `value` is written as in JSON, with its escapes.
 inline bool repeats_secret_values(std::string_view name, std::string_view value) {
-  return name.ends_with("last-applied-configuration") || value.find(R"(\"data\")") != value.npos ||
-         value.find(R"(\"stringData\")") != value.npos;
+  return name.ends_with("last-applied-configuration") || value.contains(R"(\"data\")") ||
+         value.contains(R"(\"stringData\")");
 }
 
 }  // namespace coxswain::registry

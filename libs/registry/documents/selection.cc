@@ -29,8 +29,7 @@ bool may_select(const api::schema::Resource& resource, std::string_view field) {
   // As in Kubernetes, a cluster-scoped kind accepts this field unless it has its own list of fields.
   if (field == "metadata.namespace")
     return resource.namespaced || (resource.field_selectors.empty() && custom_kind(resource) == nullptr);
-  return std::find(resource.field_selectors.begin(), resource.field_selectors.end(), field) !=
-         resource.field_selectors.end();
+  return std::ranges::contains(resource.field_selectors, field);
 }
 
 using Op = api::Requirement::Op;

@@ -84,7 +84,7 @@ api::ApiResult<PastObject> Past::object() {
   if (!object.kind->resource->namespaced) object.ns.clear();
   if (object.kind->resource->namespaced && object.ns.empty())
     return api::bad_request(name_of_kind(*object.kind) + " are in namespaces: name the namespace, too");
-  if ((object.ns + object.name).find('/') != std::string::npos)
+  if ((object.ns + object.name).contains('/'))
     return api::bad_request("a name or a namespace may not contain a slash");
   const std::optional<store::Revision> after = visible_after(*object.kind, object.ns, object.name);
   if (!after) return request_.reader.refusal("get", *object.kind, object.ns, object.name);

@@ -30,7 +30,7 @@ bool is_stored_version(const Kind& kind) {
 }
 
 // A slash would reach the keys of another namespace than the authorized one.
-bool is_key_part(std::string_view text) { return text.find('/') == text.npos; }
+bool is_key_part(std::string_view text) { return !text.contains('/'); }
 
 Access access_of(std::string_view verb, const Kind& kind, std::string_view ns, std::string_view name) {
   const api::schema::Resource& resource = *kind.resource;

@@ -251,8 +251,8 @@ class LostObjects {
   api::ApiResult<TextMap<store::EntryPtr>> versions_before_marks(const Entries& taken) {
     TextViewSet open;
     for (const store::EntryPtr& entry : taken) {
-      const bool is_owned_pod = entry->key.starts_with("/registry/core/pods/") &&
-                                entry->value.find(R"("controller":true)") != std::string_view::npos;
+      const bool is_owned_pod =
+          entry->key.starts_with("/registry/core/pods/") && entry->value.contains(R"("controller":true)");
       // Roles and bindings of different times could grant a permission that their users never had.
       const bool is_rbac = is_namespace_ && entry->key.starts_with("/registry/rbac.authorization.k8s.io/");
       if (is_rbac || (is_marked_for_deletion(entry) && !is_owned_pod)) open.insert(entry->key);

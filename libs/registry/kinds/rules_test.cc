@@ -124,8 +124,7 @@ bool as_wanted(const std::string& wanted, const Causes& causes) {
     const std::size_t bang = cases[i].find(" !");
     if (cases[i].substr(0, bang) != causes[i].field + " " + causes[i].reason.substr(kReason.size()))
       return false;
-    if (bang != std::string::npos && causes[i].message.find(cases[i].substr(bang + 2)) == std::string::npos)
-      return false;
+    if (bang != std::string::npos && !causes[i].message.contains(cases[i].substr(bang + 2))) return false;
   }
   return true;
 }

@@ -17,7 +17,7 @@ std::string access_modes_cell(const json::Value* modes) {
   if (modes == nullptr || !modes->is_array()) return text;
   const json::Array& list = modes->as_array();
   for (const Mode& mode : kModes) {
-    if (std::find(list.begin(), list.end(), json::Value(mode.name)) != list.end())
+    if (std::ranges::contains(list, json::Value(mode.name)))
       text += (text.empty() ? "" : ",") + std::string(mode.shown);
   }
   return text;

@@ -25,7 +25,7 @@ const json::Value& part(const json::Value& object, std::initializer_list<std::st
 }
 
 bool is_among(std::string_view text, std::initializer_list<std::string_view> list) {
-  return std::find(list.begin(), list.end(), text) != list.end();
+  return std::ranges::contains(list, text);
 }
 
 Texts sorted_once(const Texts& texts) {
@@ -312,7 +312,7 @@ Finding dropped_capabilities(const Subject& pod) {
   if (!pod.restricts_linux(22)) return {};
   const Texts keeping = pod.containers_by("capabilities", [](const json::Value& capabilities) {
     const json::Array& dropped = json::list_at(capabilities, "drop");
-    return std::find(dropped.begin(), dropped.end(), json::Value("ALL")) == dropped.end();
+    return !std::ranges::contains(dropped, json::Value("ALL"));
   });
   Texts wrong;
   if (!keeping.empty())

@@ -118,7 +118,7 @@ class Compiler {
       return made;
     }
     const std::string found = cel::to_string(*program->result_type());
-    if (!checks_types_ && !wanted.empty() && std::find(wanted.begin(), wanted.end(), found) == wanted.end()) {
+    if (!checks_types_ && !wanted.empty() && !std::ranges::contains(wanted, found)) {
       made.mistake = "must evaluate to " +
                      (wanted.size() == 1 ? wanted[0] : "one of [" + join(wanted, " ") + "]") + " but got " +
                      found;
@@ -127,7 +127,7 @@ class Compiler {
     for (std::size_t place = 0; place < kPolicyInputs; ++place) {
       if (program->uses(place)) policy_.uses.set(place);
     }
-    if (made.source.find("managedFields") != std::string::npos) policy_.names_managers = true;
+    if (made.source.contains("managedFields")) policy_.names_managers = true;
     made.program = *std::move(program);
     return made;
   }

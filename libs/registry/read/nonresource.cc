@@ -106,7 +106,7 @@ DocumentCache::Document cached_groups(const CallPtr& call, const std::string& ke
 // console's first page.
 bool is_packed_for_browser(const http::Request& request, std::size_t bytes) {
   return bytes < 128 * 1024 && !http::find_header(request.headers, "Sec-Fetch-Mode").empty() &&
-         http::find_header(request.headers, "Accept-Encoding").find("gzip") != std::string_view::npos;
+         http::find_header(request.headers, "Accept-Encoding").contains("gzip");
 }
 
 void respond_document(const CallPtr& call, const DocumentCache::Document& document,
@@ -116,7 +116,7 @@ void respond_document(const CallPtr& call, const DocumentCache::Document& docume
   response.headers.emplace_back("Content-Type", std::move(content_type));
   response.headers.emplace_back("ETag", document.etag);
   response.headers.emplace_back("Vary", "Accept");
-  if (known_etags(*call).find(document.etag) != std::string_view::npos) {
+  if (known_etags(*call).contains(document.etag)) {
     response.status = 304;
   } else if (is_packed_for_browser(call->request(), document.bytes->size())) {
     response.headers.emplace_back("Content-Encoding", "gzip");
@@ -146,10 +146,9 @@ void respond_discovery(const CallPtr& call, const DocumentCache::Document& docum
 
 bool wants_aggregated(const http::Request& request) {
   const std::string_view accept = http::find_header(request.headers, "Accept");
-  return accept.find("as=APIGroupDiscoveryList") != std::string_view::npos &&
-         (accept.find("v=v2;") != std::string_view::npos || accept.find("v=v2,") != std::string_view::npos ||
-          accept.ends_with("v=v2")) &&
-         accept.find("g=apidiscovery.k8s.io") != std::string_view::npos;
+  return accept.contains("as=APIGroupDiscoveryList") &&
+         (accept.contains("v=v2;") || accept.contains("v=v2,") || accept.ends_with("v=v2")) &&
+         accept.contains("g=apidiscovery.k8s.io");
 }
 
 std::vector<const api::schema::Resource*> discoverable(const Catalogue& catalogue) {
@@ -296,8 +295,7 @@ DocumentCache::Document openapi_v2_document(const Call& call, bool protobuf) {
 
 bool handle_openapi(const CallPtr& call, std::string_view path) {
   const std::string_view accept = http::find_header(call->request().headers, "Accept");
-  const bool json_ok = accept.empty() || accept.find("json") != std::string_view::npos ||
-                       accept.find("*/*") != std::string_view::npos;
+  const bool json_ok = accept.empty() || accept.contains("json") || accept.contains("*/*");
   if (path != "/openapi/v2" && path != "/openapi/v3" && path.rfind("/openapi/v3/", 0) != 0) return false;
   // Go clients ask for protobuf: old kubectl validates manifests with it.
   const std::size_t protobuf_at =

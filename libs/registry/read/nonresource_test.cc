@@ -66,7 +66,7 @@ TEST_CASE("both forms of discovery list the same groups") {
   std::vector<std::string> aggregated;
   for (const json::Value& group : document->find("items")->as_array())
     aggregated.push_back(group.get_string_path({"metadata", "name"}));
-  CHECK(std::find(legacy.begin(), legacy.end(), "apps") != legacy.end());
+  CHECK(std::ranges::contains(legacy, "apps"));
   CHECK(aggregated == legacy);
 }
 
@@ -93,9 +93,7 @@ TEST_CASE("a server without a quorum is live but not ready, and tells authentica
     registry.handle(exchange);
     return std::pair(exchange->status(), exchange->body());
   };
-  const auto has = [](const std::string& body, const std::string& text) {
-    return body.find(text) != body.npos;
-  };
+  const auto has = [](const std::string& body, const std::string& text) { return body.contains(text); };
   CHECK(ask("/readyz/store", "") == std::pair(200, std::string("ok")));
   store.set_not_serving("member 1 knows of no leader");
   for (const char* target : {"/readyz", "/readyz?verbose", "/readyz/store"}) {

@@ -287,8 +287,8 @@ TEST_CASE("a request for one object by its name parses no other object") {
     put_unparsed(cluster, "a", 10);
     auto exchange = std::make_shared<LocalExchange>(make_request("GET", kMaps + query));
     cluster.registry->handle(exchange);
-    CHECK(exchange->wait_body([](const std::string& body) { return body.find("\"a\"") != body.npos; }));
-    CHECK(exchange->body().find("a01") == std::string::npos);
+    CHECK(exchange->wait_body([](const std::string& body) { return body.contains("\"a\""); }));
+    CHECK(!exchange->body().contains("a01"));
     CHECK(parsed(cluster) - at_first <= 1);
     exchange->close();
   }
@@ -406,7 +406,7 @@ TEST_CASE("a watch of very many objects sends its initial events in batches") {
   cluster.json("DELETE", kMaps + "/m1001", 200);  // the client has received this object
   cluster.json("DELETE", kMaps + "/m1900", 200);  // the client has not received this object yet
   CHECK(read_until_current(*watch, cluster).revisions == stored_revisions(cluster));
-  CHECK(watch->body().find("m1900") == std::string::npos);
+  CHECK(!watch->body().contains("m1900"));
   watch->close_and_forget();
 }
 
@@ -423,11 +423,11 @@ TEST_CASE("a watch that falls behind large managedFields ends, so that its clien
       head + R"(,"managedFields":[{"manager":")" + std::string(300'000, 'x') + "\"}]}}";
   for (int i = 0; i < 8; ++i)
     REQUIRE(cluster.store->txn_wait({.ops = {{.key = kKeys + "a", .value = object}}}).ok());
-  for (int i = 1; i <= 4 && watch->body().find("\"code\":410") == std::string::npos; ++i) {
+  for (int i = 1; i <= 4 && !watch->body().contains("\"code\":410"); ++i) {
     time_ms = i * 6'000;
     run_turn(*watch, 0);
   }
-  CHECK(watch->body().find("\"code\":410") != std::string::npos);
+  CHECK(watch->body().contains("\"code\":410"));
   watch->close_and_forget();
 }
 
@@ -479,7 +479,7 @@ TEST_CASE_METHOD(HatCluster,
   run_turn(*second, 10);
   run_turn(*third, 0);  // it would have to wait if the second watch had parsed anything
   for (const auto& watch : {first, second, third}) {
-    CHECK(watch->body().find("second") != std::string::npos);
+    CHECK(watch->body().contains("second"));
     watch->close_and_forget();
   }
 }

@@ -19,9 +19,8 @@ bool describe_letters(const store::Entry& entry, store::SieveTerms& out) {
 // Wants the entries that have all of its letters.
 struct LetterWatch {
   bool wants(const store::EntryPtr& entry) const {
-    return entry != nullptr && std::ranges::all_of(letters, [&](char letter) {
-             return entry->value.find(letter) != std::string::npos;
-           });
+    return entry != nullptr &&
+           std::ranges::all_of(letters, [&](char letter) { return entry->value.contains(letter); });
   }
   bool wants(const store::Event& event) const { return wants(event.entry) || wants(event.previous); }
   void read() {
@@ -180,7 +179,7 @@ TEST_CASE("many watches with selectors see objects begin and cease to match") {
     CHECK(watch->wait_body(
         [](const std::string& body) {
           return body.starts_with(R"({"type":"ADDED")") && std::ranges::count(body, '\n') == 2 &&
-                 body.find(R"({"type":"DELETED")") != std::string::npos;
+                 body.contains(R"({"type":"DELETED")");
         },
         60'000));
     watch->close();

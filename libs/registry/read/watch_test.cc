@@ -168,7 +168,7 @@ TEST_CASE("a bookmark comes after the events that it covers") {
   watch.exchange->advance_ms(1'000);  // the bookmark is due before the event wakes the watch
   CHECK(watch.seen() == Seen{"ADDED a", "BOOKMARK " + std::to_string(cluster.store->revision())});
   cluster.json("POST", kMaps, 201, map_named("b"));
-  CHECK(watch.exchange->wait_body([](const std::string& body) { return body.find("\"b\"") != body.npos; }));
+  CHECK(watch.exchange->wait_body([](const std::string& body) { return body.contains("\"b\""); }));
   CHECK(watch.seen().back() == "ADDED b");
 }
 

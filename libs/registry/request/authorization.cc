@@ -137,9 +137,7 @@ bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
   return subresource != nullptr && subresource->leaves_http;
 }
 
-bool is_administrator(const UserInfo& user) {
-  return std::find(user.groups.begin(), user.groups.end(), "system:masters") != user.groups.end();
-}
+bool is_administrator(const UserInfo& user) { return std::ranges::contains(user.groups, "system:masters"); }
 
 void warn_if_daemon(const Call& call, const http::Request& head, const std::string& refusal) {
   static LogThrottle throttle(10'000);

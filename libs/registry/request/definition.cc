@@ -33,7 +33,7 @@ void look_for_catalogue(const CallPtr& call) {
 }  // namespace
 
 bool could_be_custom(const RequestInfo& info) {
-  return info.group.find('.') != std::string::npos && !is_built_in_group(info.group);
+  return info.group.contains('.') && !is_built_in_group(info.group);
 }
 
 void handle_unknown_kind(const CallPtr& call) { respond_status(call, api::page_not_found()); }

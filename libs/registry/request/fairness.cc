@@ -104,8 +104,7 @@ Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes
   const bool is_single = info.verb != "list" && info.verb != "watch" && info.verb != "deletecollection";
   if (is_heartbeat(info) && is_single && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
   const std::vector<std::string>& groups = call.user.groups;
-  return std::find(groups.begin(), groups.end(), "system:masters") != groups.end() ? Lane::kSystem
-                                                                                   : Lane::kOrdinary;
+  return std::ranges::contains(groups, "system:masters") ? Lane::kSystem : Lane::kOrdinary;
 }
 
 }  // namespace

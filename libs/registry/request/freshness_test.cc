@@ -136,7 +136,7 @@ TEST_CASE("every verb waits for the writes that another server has acknowledged"
     REQUIRE(exchange->wait_done());
     INFO(exchange->body());
     CHECK(exchange->status() == row.code);
-    CHECK(exchange->body().find(row.shows) != std::string::npos);
+    CHECK(exchange->body().contains(row.shows));
   }
 }
 
@@ -172,7 +172,7 @@ TEST_CASE("reads that accept stale data or an already applied revision do not wa
     const auto exchange = servers.ask("GET", target);
     REQUIRE(exchange->wait_done());  // waits only for a worker, not for the other server
     REQUIRE(exchange->status() == 200);
-    CHECK(exchange->body().find("\"stale\"") != std::string::npos);
+    CHECK(exchange->body().contains("\"stale\""));
   }
   for (const std::string query : {"resourceVersion=0", "resourceVersion=1"}) {
     INFO(query);
@@ -196,7 +196,7 @@ TEST_CASE("a request for a revision from another server is served once that revi
     servers.follower->catch_up();
     REQUIRE(exchange->wait_done());
     CHECK(exchange->status() == 200);
-    CHECK(exchange->body().find("\"new\"") != std::string::npos);
+    CHECK(exchange->body().contains("\"new\""));
   }
 }
 
@@ -278,7 +278,7 @@ TEST_CASE("any server can serve the next page of a list at the same revision") {
   servers.follower->catch_up();
   REQUIRE(exchange->wait_done());
   CHECK(exchange->status() == 200);
-  CHECK(exchange->body().find("\"new\"") != std::string::npos);
+  CHECK(exchange->body().contains("\"new\""));
 }
 
 TEST_CASE("a watch without a resourceVersion starts with all acknowledged writes, and repeats none") {
@@ -290,7 +290,7 @@ TEST_CASE("a watch without a resourceVersion starts with all acknowledged writes
     CHECK(watch->status() == 0);
     servers.follower->catch_up();
     const auto has = [&](const std::string& text) {
-      return watch->wait_body([&](const std::string& body) { return body.find(text) != body.npos; });
+      return watch->wait_body([&](const std::string& body) { return body.contains(text); });
     };
     REQUIRE(has("\"new\""));
     servers.ahead.json("POST", kMaps, 201, map_with("later", "1"));

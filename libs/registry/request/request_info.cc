@@ -20,7 +20,7 @@ bool split_path(std::string_view path, std::vector<std::string>& out) {
   while (!path.empty()) {
     const std::size_t slash = path.find('/');
     const std::string_view part = path.substr(0, slash);
-    if (part.find('%') == std::string_view::npos) {
+    if (!part.contains('%')) {
       out.emplace_back(part);
     } else {
       std::optional<std::string> decoded = url_decode(part);
@@ -64,7 +64,7 @@ bool is_subresource_of_namespaces(const Catalogue& catalogue, std::string_view n
   const CatalogueEntry* namespaces = catalogue.find("", "v1", "namespaces");
   if (namespaces == nullptr) return false;
   const std::span<const std::string_view> all = namespaces->resource->subresources;
-  return std::find(all.begin(), all.end(), name) != all.end();
+  return std::ranges::contains(all, name);
 }
 
 }  // namespace

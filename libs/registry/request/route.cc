@@ -19,7 +19,7 @@ namespace coxswain::registry {
 namespace {
 
 bool contains(std::span<const std::string_view> list, std::string_view item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
+  return std::ranges::contains(list, item);
 }
 
 // Finds the kind of the request. Returns 404 if it is not served.

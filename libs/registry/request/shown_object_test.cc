@@ -12,7 +12,7 @@ namespace {
 const std::string kDropParameter = ";drop=metadata.managedFields";
 
 // In protobuf, too, each entry of managedFields has the text "FieldsV1".
-bool shows_managers(const std::string& body) { return body.find("FieldsV1") != std::string::npos; }
+bool shows_managers(const std::string& body) { return body.contains("FieldsV1"); }
 
 std::vector<std::string> forms_of_answers(bool is_list) {
   const std::string metadata =
@@ -89,7 +89,7 @@ TEST_CASE("reads and writes answer without managedFields in every format, if the
             cluster.send(request.method, kShownMaps + request.target + "includeObject=Object", request.body,
                          "application/json", {{"Accept", drops ? form + kDropParameter : form}});
         REQUIRE(answer->status() / 100 == 2);
-        CHECK(answer->body().find("shown") != std::string::npos);
+        CHECK(answer->body().contains("shown"));
         CHECK(shows_managers(answer->body()) == !drops);
       }
     }
@@ -107,8 +107,8 @@ TEST_CASE("watches with and without managedFields do not get each other's events
     std::shared_ptr<LocalExchange> watches[2];
     const auto wait_for = [&](std::string_view type) {
       for (const auto& watch : watches) {
-        watch->wait_body([type](const std::string& all) { return all.find(type) != std::string::npos; });
-        REQUIRE(watch->body().find(type) != std::string::npos);
+        watch->wait_body([type](const std::string& all) { return all.contains(type); });
+        REQUIRE(watch->body().contains(type));
       }
     };
     CAPTURE(form);

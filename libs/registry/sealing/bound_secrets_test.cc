@@ -37,7 +37,7 @@ struct BoundSecrets : Sealing {
   }
   bool is_refused(const std::string& name) const {
     const auto answer = api->call("GET", path_of(name));
-    return answer.code >= 500 && answer.body.find("cannot be decrypted") != std::string::npos;
+    return answer.code >= 500 && answer.body.contains("cannot be decrypted");
   }
   // Returns "UID TEXT".
   static std::string content_of(const json::Value& secret) {
@@ -68,7 +68,7 @@ TEST_CASE_METHOD(BoundSecrets, "a sealed Secret that is moved to another name or
 
 TEST_CASE_METHOD(BoundSecrets, "a sealed Secret with any altered byte is refused") {
   const std::string uid = create("default/a", "canary"), value = stored("default/a");
-  CHECK(value.find(uid) == std::string::npos);  // so the bytes of the uid are among the encrypted ones
+  CHECK(!value.contains(uid));  // so the bytes of the uid are among the encrypted ones
   for (std::size_t i = 0; i < value.size(); ++i) {
     INFO("byte " << i);
     std::string changed = value;

@@ -81,7 +81,7 @@ Result<void> catch_up_with(store::Store& store, const std::stop_token& stop) {
 }
 
 bool has_master(const std::vector<std::string>& masters, const std::string& id) {
-  return std::find(masters.begin(), masters.end(), id) != masters.end();
+  return std::ranges::contains(masters, id);
 }
 
 Error not_now(std::string why) { return make_error(ErrorCode::kConflict, std::move(why)); }

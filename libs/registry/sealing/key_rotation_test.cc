@@ -62,7 +62,7 @@ TEST_CASE_METHOD(Sealing,
   start();
   put("ns/a", "one");
   std::filesystem::remove(dir + "/keys");
-  CHECK(sealed->keeper().status().value().problem.find("before you restart") != std::string::npos);
+  CHECK(sealed->keeper().status().value().problem.contains("before you restart"));
   CHECK(sealed->keeper().reset(false, {}).value() == 0);
   start();
   CHECK(soon([this] { return key_number_of(stored("ns/a")) == 2; }));

@@ -40,7 +40,7 @@ TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator
                       {.server = "10.0.0.2:6443"});
     const auto is_refused = [this](const std::string& why) {
       const Result<std::int64_t> count = sealed->keeper().reset(true, {});
-      return !count.ok() && count.error().message.find(why) != std::string::npos;
+      return !count.ok() && count.error().message.contains(why);
     };
     add_server("10.0.0.2:6443", std::nullopt);
     write("other", right);

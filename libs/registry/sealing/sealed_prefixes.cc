@@ -43,7 +43,7 @@ Result<std::string> prefix_of_resource(const std::string& name) {
   const Catalogue& catalogue = *Catalogue::built_in();
   if (const CatalogueEntry* kind = catalogue.find(group, plural)) return key_prefix(*kind->resource, "");
   const auto has_group = [&](const CatalogueEntry& kind) { return kind.resource->group == group; };
-  if (group.find('.') == group.npos || std::ranges::any_of(catalogue.entries(), has_group))
+  if (!group.contains('.') || std::ranges::any_of(catalogue.entries(), has_group))
     return refuse("is not a resource: use a name from `kubectl api-resources -o name`");
   return std::string(kObjectsPrefix) + group + "/" + plural + "/";
 }
@@ -78,7 +78,7 @@ std::vector<std::string> SealedPrefixes::resources() const {
 store::Txn SealedPrefixes::add(const std::vector<std::string>& wanted) const {
   std::string lines;
   for (const std::string& prefix : wanted)
-    if (!covers(prefix) && lines.find(prefix + "\n") == lines.npos) lines += prefix + "\n";
+    if (!covers(prefix) && !lines.contains(prefix + "\n")) lines += prefix + "\n";
   if (lines.empty()) return {};
   if (row != nullptr) lines.insert(0, row->value);
   const std::string key(kSealedPrefixesKey);

@@ -206,8 +206,9 @@ void SealedStore::seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr&
 
 bool SealedStore::can_pipeline(std::string_view key) const {
   const store::Pipeline* pipeline = store::pipeline_of(below_);
-  return pipeline != nullptr && !may_seal({.ops = {{.key = std::string(key)}}}) &&
-         pipeline->can_pipeline(key);
+  if (pipeline == nullptr) return false;
+  const store::Txn write{.ops = {{.key = std::string(key)}}};
+  return !may_seal(write) && pipeline->can_pipeline(key);
 }
 
 void SealedStore::txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) {

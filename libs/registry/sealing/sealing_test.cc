@@ -77,7 +77,7 @@ TEST_CASE("key files have keys and comments, and errors do not quote them") {
        {std::string(), std::string("# nothing"), key_line('a') + "YWFhYWFh", key_line('a').substr(1)}) {
     const auto keys = parse_key_file(text);
     REQUIRE_FALSE(keys.ok());
-    CHECK(keys.error().message.find("YWFh") == std::string::npos);
+    CHECK(!keys.error().message.contains("YWFh"));
   }
 }
 
@@ -103,7 +103,7 @@ TEST_CASE_METHOD(Sealing, "all reads return plain text, and the underlying store
   CHECK(events[1]->entry->value == secret_at(removed.revision, "canary-last"));
   const auto below = raw->watch(kSecrets, first - 1).value()->poll(10).value().events;
   REQUIRE(below.size() == 3);
-  for (const auto& event : below) CHECK(event->entry->value.find("canary") == std::string::npos);
+  for (const auto& event : below) CHECK(!event->entry->value.contains("canary"));
 
   put_raw("/claims/a", "sealed: no");
   REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, "/registry/core/secretsx/a", "{}"}}}).ok());
@@ -134,7 +134,7 @@ TEST_CASE_METHOD(Sealing,
   put_raw(std::string(kReportPrefix) + other, earlier);
   start({.prefixes = {maps}, .server = "10.0.0.1:6443"});
   REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, maps + "a", "one"}}}).value().succeeded);
-  CHECK(sealed->keeper().status().value().problem.find("earlier release") != std::string::npos);
+  CHECK(sealed->keeper().status().value().problem.contains("earlier release"));
   CHECK_FALSE(number_of("a"));
 
   SealedStore without_flag(std::make_unique<Borrowed>(*raw), open_key_file(dir + "/keys", ""),
@@ -169,7 +169,7 @@ TEST_CASE_METHOD(Sealing,
   start({.server = "10.0.0.2:6443"});
   CHECK(fails_with(sealed->keeper().rotate({}), ErrorCode::kConflict, late));
   CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, late));
-  CHECK(sealed->keeper().status().value().problem.find(late) != std::string::npos);
+  CHECK(sealed->keeper().status().value().problem.contains(late));
   CHECK(soon([&] { return is_sealed(raw->get(maps + "a").value()->value); }));
 }
 
@@ -218,7 +218,7 @@ TEST_CASE_METHOD(Sealing, "plain values of an earlier release are rewritten when
 
   add_server("10.0.0.2:6443", {{id_of('b')}});
   REQUIRE(soon([&] { return !sealed->txn_wait(put_secret("ns/new", "new")).ok(); }));
-  CHECK(sealed->keeper().status().value().problem.find("does not have the master key") != std::string::npos);
+  CHECK(sealed->keeper().status().value().problem.contains("does not have the master key"));
 
   add_server("10.0.0.2:6443", {{id_of('b'), id_of('a')}});
   REQUIRE(soon([&] { return sealed->keeper().status().value().values.sealed[1] == 251; }));
@@ -250,7 +250,7 @@ TEST_CASE_METHOD(Sealing, "a sieve skips sealed values, keeps no decrypted copy,
   for (int i = 100; i < 400; ++i) put("ns/" + std::to_string(i), i == 250 ? "rare" : "common");
   static constexpr store::SieveTerm kRare = 64;
   const auto describe = [](const store::Entry& entry, store::SieveTerms& terms) {
-    if (entry.value.find("rare") != std::string::npos) terms.push_back(kRare);
+    if (entry.value.contains("rare")) terms.push_back(kRare);
     return true;
   };
   const store::Sieve sieve{.describe = describe, .wanted = {store::TermSet({kRare})}};

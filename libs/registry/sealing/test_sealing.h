@@ -32,8 +32,7 @@ bool soon(const std::function<bool()>& holds);
 template <typename T>
 bool fails_with(const Result<T>& result, ErrorCode code, const std::string& text) {
   if (!result.ok()) UNSCOPED_INFO(result.error().message);
-  return !result.ok() && result.error().code == code &&
-         result.error().message.find(text) != std::string::npos;
+  return !result.ok() && result.error().code == code && result.error().message.contains(text);
 }
 
 std::string key_line(char filler);

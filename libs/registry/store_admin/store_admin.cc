@@ -107,7 +107,7 @@ api::ApiResult<json::Value> read_body(const Call& call, std::initializer_list<st
   if (!parsed.ok()) return api::bad_request("the body is not JSON: " + parsed.error().message);
   if (!parsed->is_object()) return api::bad_request("the body must be a JSON object");
   for (const json::Member& member : parsed->as_object()) {
-    if (std::find(fields.begin(), fields.end(), member.first) == fields.end())
+    if (!std::ranges::contains(fields, member.first))
       return bad_store_field("StoreRequest", member.first, "FieldValueForbidden", "unknown field");
   }
   return *std::move(parsed);

@@ -210,7 +210,7 @@ TEST_CASE("errors of the store are returned as a Status with the reason") {
                                       cluster.json("POST", "/store/v1/leader", row.status)}) {
       CHECK(answer.get_string("kind") == "Status");
       CHECK(answer.get_string("reason") == row.reason);
-      CHECK(answer.get_string("message").find("because of that") != std::string::npos);
+      CHECK(answer.get_string("message").contains("because of that"));
     }
   }
 }
@@ -288,7 +288,7 @@ TEST_CASE("with an external store, the error says which tool to use instead") {
   Administered cluster(false);
   const json::Value answer = cluster.json("GET", "/store/v1/status", 501);
   CHECK(answer.get_string("reason") == "NotImplemented");
-  CHECK(answer.get_string("message").find("etcdctl") != std::string::npos);
+  CHECK(answer.get_string("message").contains("etcdctl"));
   CHECK(cluster.json("GET", "/store/v1/nothing", 404).get_string("kind") == "Status");
 }
 
@@ -361,8 +361,7 @@ TEST_CASE("hashes and snapshots include all acknowledged writes, even if the eng
 TEST_CASE("a failed snapshot returns a Status, and a disconnect cancels a snapshot") {
   Administered cluster;
   cluster.admin.failure = make_error(ErrorCode::kUnavailable, "being reopened");
-  CHECK(cluster.json("GET", "/store/v1/snapshot", 503).get_string("message").find("being reopened") !=
-        std::string::npos);
+  CHECK(cluster.json("GET", "/store/v1/snapshot", 503).get_string("message").contains("being reopened"));
   CHECK(cluster.json("GET", "/store/v1/hash", 503).get_string("kind") == "Status");
   cluster.admin.failure = {};
   for (int i = 0; i < 20; ++i) {  // more than the concurrency limit, so each request must free its slot

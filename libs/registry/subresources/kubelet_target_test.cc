@@ -70,7 +70,7 @@ TEST_CASE("a kubelet must have an allowed address and its node's certificate") {
     REQUIRE(client.ok() == row.good);
     if (!row.good) {
       INFO(client.error().message);
-      CHECK(client.error().message.find(row.expected) != std::string::npos);
+      CHECK(client.error().message.contains(row.expected));
       continue;
     }
     CHECK(client->connect_to == row.expected);

@@ -41,12 +41,12 @@ class LogServers {
     http::ServerOptions kubelet;
     kubelet.tls = {node.certificate_path, node.key_path, ca.certificate_path, true};
     kubelet_ = *http::serve(kubelet, [this](std::shared_ptr<http::Exchange> exchange) {
-      if (exchange->request().path.find("/hostile/") != std::string::npos)
+      if (exchange->request().path.contains("/hostile/"))
         return exchange->respond(
             {500,
              {},
              {http::Chunk::of(R"({"kind":"Status","message":")" + std::string(900'000, 'x') + "\"}")}});
-      if (exchange->request().path.find("/busy/") != std::string::npos)
+      if (exchange->request().path.contains("/busy/"))
         return exchange->respond({429, {}, {http::Chunk::literal("too many log streams\n")}});
       exchange->begin(200, {});
       exchange->write({http::Chunk::literal("line\n")});
@@ -168,7 +168,7 @@ TEST_CASE("the log of the only container needs no name, also when there are init
   CHECK(servers.follow("alice", "one")->status() == 200);
   const auto refused = servers.follow("alice", "two");
   CHECK(refused->status() == 400);
-  CHECK(refused->body().find("pod two, choose one of: [i c d]") != std::string::npos);
+  CHECK(refused->body().contains("pod two, choose one of: [i c d]"));
 }
 
 TEST_CASE("a long error response from a kubelet is truncated") {

@@ -25,7 +25,7 @@ std::string names_of(const json::Value& pod, std::string_view list) {
 bool has_container(const json::Value& pod, const std::string& name) {
   for (const char* list : {"containers", "initContainers", "ephemeralContainers"}) {
     const std::vector<std::string> names = split(names_of(pod, list), ' ');
-    if (std::find(names.begin(), names.end(), name) != names.end()) return true;
+    if (std::ranges::contains(names, name)) return true;
   }
   return false;
 }
@@ -46,7 +46,7 @@ api::ApiResult<std::string> choose_container(const Call& call, const json::Value
     if (has_container(pod, asked)) return asked;
     return api::bad_request("container " + asked + " is not valid for pod " + name);
   }
-  if (all.find(' ') == std::string::npos) return all;  // init containers do not count
+  if (!all.contains(' ')) return all;  // init containers do not count
   std::string known;
   for (const char* list : {"initContainers", "containers", "ephemeralContainers"}) {
     const std::string names = names_of(pod, list);

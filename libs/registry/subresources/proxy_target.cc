@@ -25,8 +25,7 @@ std::string why_not_called(const std::string& address, const OwnAddresses& own) 
   if (traits->link_local) return "is a link-local address";
   if (traits->loopback) return "is a loopback address";
   const std::string ip = api::canonical_ip(address);
-  if (std::find(own.of_machine.begin(), own.of_machine.end(), ip) != own.of_machine.end())
-    return "belongs to the machine of the api-server";
+  if (std::ranges::contains(own.of_machine, ip)) return "belongs to the machine of the api-server";
   const std::optional<std::uint32_t> v4 = parse_ipv4(ip);
   for (const std::string& range : own.service_ranges) {
     if (v4 && Ipv4Range::parse(range).contains(*v4)) return "is in the range of Services";

@@ -269,7 +269,7 @@ TEST_CASE("an invalid Service address range is refused") {
   Registry registry(*store, options);
   const Result<void> made = registry.bootstrap();
   REQUIRE_FALSE(made.ok());
-  CHECK(made.error().message.find("--service-cluster-ip-range") != std::string::npos);
+  CHECK(made.error().message.contains("--service-cluster-ip-range"));
 }
 
 TEST_CASE("a full store still accepts writes of vital keys") {

@@ -441,8 +441,7 @@ TEST_CASE("only the api-servers may write the endpoints of the Service kubernete
     INFO(row.method << " " << row.target << " " << row.body);
     const json::Value answer = cluster.json(row.method, row.target, row.code, row.body,
                                             std::string(row.method) == "PATCH" ? merge : "application/json");
-    if (row.code == 403)
-      CHECK(answer.get_string("message").find("only api-servers may change it") != std::string::npos);
+    if (row.code == 403) CHECK(answer.get_string("message").contains("only api-servers may change it"));
   }
 }
 
@@ -499,7 +498,7 @@ TEST_CASE("the Service kubernetes and its endpoints are made again after a delet
     };
     const std::string services = "/api/v1/namespaces/default/services";
     const json::Value refused = cluster.json("POST", services, 422, with("mine"));
-    CHECK(refused.get_string("message").find("provided IP is already allocated") != std::string::npos);
+    CHECK(refused.get_string("message").contains("provided IP is already allocated"));
     cluster.json("POST", services, 201, with("kubernetes"));
   }
 }

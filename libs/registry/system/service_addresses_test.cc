@@ -117,7 +117,7 @@ TEST_CASE("no Service gets a port outside of the range for its health checks") {
   for (const char* port : {"80", "29999", "32768"}) {
     INFO(port);
     const json::Value refused = cluster.json("POST", kServices, 422, body(port));
-    CHECK(refused.get_string("message").find("The range of valid ports is 30000-32767") != std::string::npos);
+    CHECK(refused.get_string("message").contains("The range of valid ports is 30000-32767"));
   }
   cluster.json("POST", kServices, 201, body("30000"));
 }
@@ -171,7 +171,7 @@ TEST_CASE("the address of the name server is kept for the namespace kube-system"
   // The DNS address is never allocated automatically. The API has another of the 14 addresses, so 12 are
   // left.
   for (int i = 0; i < 12; ++i) cluster.json("POST", system, 201, body("s" + std::to_string(i), ""));
-  CHECK(cluster.send("POST", system, body("last", ""))->body().find("range is full") != std::string::npos);
+  CHECK(cluster.send("POST", system, body("last", ""))->body().contains("range is full"));
   for (const std::string name : {"kube-dns", "coredns"}) {
     cluster.json("POST", system, 201, body(name, "10.96.0.10"));
     cluster.json("DELETE", system + "/" + name, 200);

@@ -35,12 +35,12 @@ void visit_field(const json::Value& value, std::string_view rest, std::string& p
 // Returns why an address or a range is ambiguous, or null.
 const char* ambiguity_of(std::string_view text) {
   const std::size_t slash = text.find('/');
-  const bool is_range = slash != text.npos, is_ipv6 = text.find(':') != text.npos;
+  const bool is_range = slash != text.npos, is_ipv6 = text.contains(':');
   if (!is_range && !is_ipv6) return nullptr;
   unsigned char bytes[16] = {};
   const std::string ip(text.substr(0, slash));
   if (::inet_pton(is_ipv6 ? AF_INET6 : AF_INET, ip.c_str(), bytes) != 1) return nullptr;
-  if (is_ipv6 && api::canonical_ip(ip).find(':') == std::string::npos)
+  if (is_ipv6 && !api::canonical_ip(ip).contains(':'))
     return is_range ? "must not have an IPv4-mapped IPv6 address" : "must not be an IPv4-mapped IPv6 address";
   if (!is_range) return nullptr;
   const std::string_view length = text.substr(slash + 1);
@@ -52,7 +52,7 @@ const char* ambiguity_of(std::string_view text) {
 }
 
 void warn_of_spelling(std::string_view text, const std::string& path, Warnings& out) {
-  if (text.find(':') == text.npos || out.size() >= kEnoughWarnings) return;
+  if (!text.contains(':') || out.size() >= kEnoughWarnings) return;
   const std::string_view ip = text.substr(0, text.find('/'));
   const std::string canonical = api::canonical_ip(ip).append(text.substr(ip.size()));
   if (canonical == text) return;

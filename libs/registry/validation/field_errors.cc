@@ -89,7 +89,7 @@ void FieldErrors::one_of(const std::string& path, const std::string& value,
 }
 void FieldErrors::supported(const std::string& path, const std::string& value,
                             std::initializer_list<std::string_view> values) {
-  if (std::find(values.begin(), values.end(), value) == values.end()) not_supported(path, value, values);
+  if (!std::ranges::contains(values, value)) not_supported(path, value, values);
 }
 void FieldErrors::immutable(const std::string& path, const json::Value* before, const json::Value* now) {
   static const json::Value null;

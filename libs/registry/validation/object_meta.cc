@@ -63,7 +63,7 @@ std::string as_name(std::string prefix) {
 void validate_finalizer(const std::string& name, const std::string& path, const std::string& element_path,
                         FieldErrors& errors) {
   errors.invalid_each(path, name, api::check_qualified_name(name));
-  if (name.find('/') == std::string::npos && !standard_finalizer(name))
+  if (!name.contains('/') && !standard_finalizer(name))
     errors.invalid(element_path, name, "name is neither a standard finalizer name nor is it fully qualified");
 }
 
@@ -77,7 +77,7 @@ void validate_domain_prefixed_path(const std::string& text, const std::string& p
   const std::string rest = text.substr(slash + 1);
   errors.invalid_each(path, host, api::check_dns1123_subdomain(host));
   const bool good = std::all_of(rest.begin(), rest.end(), [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || kMarks.find(c) != std::string_view::npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || kMarks.contains(c);
   });
   if (!good) {
     errors.invalid(path, rest,

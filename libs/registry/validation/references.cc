@@ -54,8 +54,7 @@ void validate_divisor(const std::string& resource, const json::Value& reference,
   const auto quantity = api::Quantity::parse(value->is_string() ? value->as_string() : json::write(*value));
   if (!quantity.ok() || quantity->is_zero()) return;
   const std::string divisor = quantity->to_string();
-  const std::string kind =
-      resource.substr(resource.find('.') == std::string::npos ? 0 : resource.find('.') + 1);
+  const std::string kind = resource.substr(!resource.contains('.') ? 0 : resource.find('.') + 1);
   if (kind == "cpu") {
     if (divisor != "1m" && divisor != "1") {
       errors.invalid(path + ".divisor", resource,

@@ -7,11 +7,9 @@ namespace {
 
 bool starts_with(const std::string& text, std::string_view prefix) { return text.rfind(prefix, 0) == 0; }
 bool huge_pages(const std::string& name) { return starts_with(name, "hugepages-"); }
-bool qualified(const std::string& name) { return name.find('/') != std::string::npos; }
+bool qualified(const std::string& name) { return name.contains('/'); }
 // Whether Kubernetes defines the resource: its name has no prefix, or a kubernetes.io prefix.
-bool native(const std::string& name) {
-  return !qualified(name) || name.find("kubernetes.io/") != std::string::npos;
-}
+bool native(const std::string& name) { return !qualified(name) || name.contains("kubernetes.io/"); }
 bool extended(const std::string& name) {
   return !native(name) && !starts_with(name, "requests.") &&
          api::check_qualified_name("requests." + name).empty();

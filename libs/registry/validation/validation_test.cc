@@ -24,8 +24,8 @@ void expect(const Case& c, const Validate& validate) {
   bool found = false;
   for (const api::StatusCause& cause : causes) {
     INFO(cause.field << " " << cause.reason << " " << cause.message);
-    found = found || (cause.field == c.field && cause.reason == c.reason &&
-                      cause.message.find(c.message) != std::string::npos);
+    found =
+        found || (cause.field == c.field && cause.reason == c.reason && cause.message.contains(c.message));
   }
   CHECK(found);
 }

@@ -208,8 +208,7 @@ void validate_flocker(const json::Value& source, const std::string& path, FieldE
   if (name.empty() && !by_uuid) errors.required(path, "one of datasetName and datasetUUID is required");
   if (!name.empty() && by_uuid)
     errors.invalid(path, "resource", "datasetName and datasetUUID can not be specified simultaneously");
-  if (name.find('/') != std::string::npos)
-    errors.invalid(path + ".datasetName", name, "must not contain '/'");
+  if (name.contains('/')) errors.invalid(path + ".datasetName", name, "must not contain '/'");
 }
 void validate_quobyte(const json::Value& source, const std::string& path, FieldErrors& errors) {
   constexpr const char* kPairs = "must be a host:port pair or multiple pairs separated by commas";

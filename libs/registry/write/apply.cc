@@ -43,8 +43,7 @@ std::string shown(const std::string& text) { return std::string(utf8_start(text,
 // "apps/v1, Kind=Deployment"
 std::string kind_text(const json::Value& object) {
   const std::string version = shown(object.get_string("apiVersion"));
-  return (version.find('/') == std::string::npos ? "/" : "") + version +
-         ", Kind=" + shown(object.get_string("kind"));
+  return (!version.contains('/') ? "/" : "") + version + ", Kind=" + shown(object.get_string("kind"));
 }
 
 api::ApiResult<void> begin_creation(Attempt& attempt, const json::Value& configuration) {

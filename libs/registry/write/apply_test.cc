@@ -68,9 +68,8 @@ TEST_CASE("apply: an object is created, and applying the same configuration agai
 TEST_CASE("apply: status and scale have managers of their own") {
   Cluster cluster;
   const std::string both = deployment("replicas: 2, ", "status: {replicas: 3}");
-  CHECK(
-      fields_of(cluster.json("PATCH", kWeb + "?fieldManager=me", 201, both, kApply), "me").find("f:status") ==
-      std::string::npos);
+  CHECK(!fields_of(cluster.json("PATCH", kWeb + "?fieldManager=me", 201, both, kApply), "me")
+             .contains("f:status"));
   json::Value web = cluster.json("PATCH", kWeb + "/status?fieldManager=controller", 200,
                                  deployment("replicas: 9, ", "status: {replicas: 4}"), kApply);
   CHECK(fields_of(web, "controller") == R"({"f:status":{"f:replicas":{}}})");
@@ -138,8 +137,7 @@ TEST_CASE("apply: creating an object requires the create permission") {
                         {{"Impersonate-User", "jane"}});
   };
   // A change of roles takes effect a moment later.
-  for (int i = 0; i < 6'000 && apply()->body().find("cannot patch") != std::string::npos; ++i)
-    sleep_for_ms(10, {});
+  for (int i = 0; i < 6'000 && apply()->body().contains("cannot patch"); ++i) sleep_for_ms(10, {});
   CHECK_THAT(apply()->body(), Catch::Contains("cannot create resource"));
   cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"m"}})");
   CHECK(apply()->status() == 200);

@@ -43,7 +43,7 @@ TEST_CASE("a body that names another object than its URL changes nothing") {
     INFO(row.method << " " << row.target << " " << row.body);
     const std::string type = std::string_view(row.method) == "PATCH" ? merge : "application/json";
     const json::Value status = cluster.json(row.method, row.target, row.code, row.body, type);
-    CHECK(status.get_string("message").find(row.words) != std::string::npos);
+    CHECK(status.get_string("message").contains(row.words));
   }
   CHECK(cluster.store->revision() == before);
 }

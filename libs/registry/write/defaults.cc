@@ -132,8 +132,7 @@ json::Value status_update(const json::Value& old, json::Value object, bool keeps
 }
 
 bool has_status_subresource(const api::schema::Resource& resource) {
-  return std::find(resource.subresources.begin(), resource.subresources.end(), "status") !=
-         resource.subresources.end();
+  return std::ranges::contains(resource.subresources, "status");
 }
 
 api::ApiResult<void> complete_changed(Attempt& attempt) {

@@ -73,8 +73,7 @@ class RequestWriter {
                .api_version = version_,
                .subresource = attempt.operation.subresource,
                .time = time_,
-               .without_status = attempt.rules != Rules::kStatus &&
-                                 std::find(names.begin(), names.end(), "status") != names.end(),
+               .without_status = attempt.rules != Rules::kStatus && std::ranges::contains(names, "status"),
                .only = subresource == nullptr ? std::string_view() : subresource->writes,
                .renamed = attempt.strategy().renamed_fields};
     if (attempt.rules == Rules::kStatus && attempt.status_keeps_metadata())

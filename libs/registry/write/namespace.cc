@@ -34,7 +34,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
   // A cheap check before parsing: only a terminating namespace has a deletionTimestamp. The pattern omits the
   // opening quote, because the search slows down when its first character is frequent.
   bool going = false;
-  if ((*entry)->value.find("deletionTimestamp\"") != std::string::npos) {
+  if ((*entry)->value.contains("deletionTimestamp\"")) {
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.core.parsed_objects.get(**entry));
     going = ns->find_path({"metadata", "deletionTimestamp"}) != nullptr;
   }

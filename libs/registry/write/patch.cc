@@ -55,7 +55,7 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   json::Value& object = attempt.operation.object;
   std::vector<std::string> mistakes;
   // Only a patch that mentions managedFields needs them in the object.
-  const bool names_managers = patch.find("managedFields") != std::string::npos;
+  const bool names_managers = patch.contains("managedFields");
   if (names_managers) set_managed_fields(attempt.managers.stored, attempt.old);
   api::ApiResult<json::Value> patched =
       apply_patch(attempt.resource(), type, patch, attempt.old,

@@ -186,7 +186,7 @@ TEST_CASE("a plugin lists the objects of a namespace, which are parsed once for 
   const std::string large = R"({"stringData":{"k":")" + std::string(600'000, 'x') + "\"}}";
   cluster.json("PATCH", secrets + "/a", 200, large, merge);
   cluster.json("PATCH", secrets + "/b", 200, large, merge);
-  CHECK(write_map(403).get_string("message").find("secrets in the namespace default") != std::string::npos);
+  CHECK(write_map(403).get_string("message").contains("secrets in the namespace default"));
   cluster.json("DELETE", secrets + "/a", 200);
   write_map(201);
 }
@@ -225,7 +225,7 @@ TEST_CASE("the questions of validating plugins are sent concurrently") {
   cluster.answer(0, "");
   REQUIRE(refused->wait_done());
   CHECK(refused->status() == 403);
-  CHECK(refused->body().find("b says no") != std::string::npos);
+  CHECK(refused->body().contains("b says no"));
   cluster.json("GET", kMaps + "/m", 404);
 }
 
@@ -294,7 +294,7 @@ TEST_CASE("a plugin that never stops asking fails only its own request") {
   Asking cluster({{.name = "endless", .mutate = ask_again}});
   const json::Value status =
       cluster.json("POST", kMaps, 500, R"({"metadata":{"name":"m","labels":{"ask":"yes"}}})");
-  CHECK(status.get_string("message").find("too many rounds") != std::string::npos);
+  CHECK(status.get_string("message").contains("too many rounds"));
   CHECK(questions < 100);
 }
 

@@ -164,7 +164,7 @@ class Search {
 bool victims_are_leaving(const PodInfo& pod, const Cluster& cluster, const Refusals& refusals) {
   const NodeInfo* node = cluster.node(cluster.nominated_node(pod.key()));
   const auto& helped = refusals.helped_by_preemption;
-  if (node == nullptr || std::find(helped.begin(), helped.end(), node) == helped.end()) return false;
+  if (node == nullptr || !std::ranges::contains(helped, node)) return false;
   return std::any_of(node->pods.begin(), node->pods.end(), [&](const PodInfo* other) {
     return other->priority < pod.priority && other->deleting && other->preempted;
   });

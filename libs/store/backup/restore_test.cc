@@ -343,7 +343,7 @@ TEST_CASE("a restored state is refused by a release that does not know its first
   };
   const auto refused = start(kFirstLevel);
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().message.find("Install the release of the other members here") != std::string::npos);
+  CHECK(refused.error().message.contains("Install the release of the other members here"));
   CHECK(start(this_release().level).ok());
 }
 
@@ -566,7 +566,7 @@ TEST_CASE("a restore refuses the path of a store that is still in use") {
     std::filesystem::rename(options.dir, at.path + "/store-lost");
     const auto refused = Restore::open(options);
     REQUIRE_FALSE(refused.ok());
-    CHECK(refused.error().message.find("stop it first") != std::string::npos);
+    CHECK(refused.error().message.contains("stop it first"));
     // Move the directory back, because the store uses its file paths when it closes.
     std::filesystem::rename(at.path + "/store-lost", options.dir);
   }
@@ -587,7 +587,7 @@ TEST_CASE("options of a restore that make no sense are refused before anything i
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options.members = {{1, "h:1"}, {2, "h:2"}};
   options.cluster_id = "";
-  CHECK(restore(old.file, options).error().message.find("--cluster-id") != std::string::npos);
+  CHECK(restore(old.file, options).error().message.contains("--cluster-id"));
   options.cluster_id = "a b";
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options = into(old.dir());

@@ -190,8 +190,8 @@ Result<void> SnapshotDecoder::read_entries(std::string_view payload) {
     const Revision created = read_signed(reader);
     const Revision modified = read_signed(reader);
     const std::int64_t version = read_signed(reader);
-    const bool sane = reader.ok() && !key.empty() && key.find('\0') == std::string_view::npos &&
-                      created >= 1 && created <= modified && modified <= header_.revision && version >= 1;
+    const bool sane = reader.ok() && !key.empty() && !key.contains('\0') && created >= 1 &&
+                      created <= modified && modified <= header_.revision && version >= 1;
     if (!sane) return damaged("an entry has impossible values");
     if (key <= last_key_) return damaged("its keys are out of order");
     last_key_.assign(key);

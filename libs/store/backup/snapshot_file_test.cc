@@ -141,7 +141,7 @@ TEST_CASE("a snapshot of a newer format is distinguished from a damaged snapshot
   const Read got = read(file, 4096);
   REQUIRE_FALSE(got.summary.ok());
   CHECK(got.summary.error().code == ErrorCode::kInvalidArgument);
-  CHECK(got.summary.error().message.find("use the release that made it") != std::string::npos);
+  CHECK(got.summary.error().message.contains("use the release that made it"));
 }
 
 TEST_CASE("reordered or missing frames are refused, even if each frame is intact") {

@@ -73,7 +73,7 @@ int main(int argc, char** argv) {
   if (quick) std::fprintf(stderr, "--quick shows that it runs; the numbers mean little\n");
   bench::print_header();
   for (const Section& section : kSections) {
-    if (!only.empty() && std::find(only.begin(), only.end(), section.name) == only.end()) continue;
+    if (!only.empty() && !std::ranges::contains(only, section.name)) continue;
     ok = run(section, {home + "/" + section.dir, quick, !no_etcd && testing::etcd_installed()}) && ok;
   }
   std::filesystem::remove_all(home);

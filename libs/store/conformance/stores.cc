@@ -59,7 +59,7 @@ TestStore make_store(const std::string& kind) {
   TestStore out;
   StoreLimits limits;
   limits.retention_ms = 0;
-  if (kind.find("-small") != std::string::npos) limits.history_events = 3;
+  if (kind.contains("-small")) limits.history_events = 3;
   if (kind == "model") {
     out.store = make_model_store();
   } else if (kind.rfind("memory", 0) == 0) {

@@ -490,7 +490,7 @@ Error rocksdb_error(const rocksdb::Status& status) {
   if (status.IsCorruption()) code = ErrorCode::kCorruption;
   if (status.IsNoSpace()) code = ErrorCode::kResourceExhausted;
   // RocksDB reports a lack of file descriptors as an I/O error, although nothing is wrong with the disk.
-  if (status.IsIOError() && status.ToString().find("Too many open files") != std::string::npos)
+  if (status.IsIOError() && status.ToString().contains("Too many open files"))
     code = ErrorCode::kResourceExhausted;
   return make_error(code, "RocksDB: " + status.ToString());
 }

@@ -92,7 +92,7 @@ Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
     if (name == "." || name == ".." || name == "LOCK") continue;
     const rocksdb::Status linked = env.LinkFile(dir + "/" + name, kept + "/" + name);
     // Linux answers "not permitted" where a file system has no hard links.
-    if (linked.IsNotSupported() || linked.ToString().find("not permitted") != std::string::npos) return {};
+    if (linked.IsNotSupported() || linked.ToString().contains("not permitted")) return {};
     if (!linked.ok() && !env.FileExists(kept + "/" + name).ok()) return rocksdb_result(linked);
   }
   return {};

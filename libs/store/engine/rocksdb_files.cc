@@ -17,8 +17,7 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
 bool lacks_space(const IOStatus& status) {
-  return status.IsNoSpace() ||
-         (status.IsIOError() && status.ToString().find("quota exceeded") != std::string::npos);
+  return status.IsNoSpace() || (status.IsIOError() && status.ToString().contains("quota exceeded"));
 }
 
 class WritableFile : public rocksdb::FSWritableFileOwnerWrapper {

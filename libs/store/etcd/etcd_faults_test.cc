@@ -374,11 +374,11 @@ TEST_CASE("the store stops serving when a different or older etcd appears at the
   etcd.kill(0);
   etcd.wipe(0);
   etcd.start(0);
-  REQUIRE(soon([&] { return store->stats().not_serving_reason.find("are gone") != std::string::npos; }));
+  REQUIRE(soon([&] { return store->stats().not_serving_reason.contains("are gone"); }));
   CHECK(value_in(*store, "a") == "1");
   // The store also refuses to serve after another process has created new data in that etcd.
   const auto other = open_etcd_store(options).value();
-  REQUIRE(soon([&] { return store->stats().not_serving_reason.find("created again") != std::string::npos; }));
+  REQUIRE(soon([&] { return store->stats().not_serving_reason.contains("created again"); }));
 }
 
 TEST_CASE("the store stops serving when etcd is rolled back, because revisions would be reused") {
@@ -393,7 +393,7 @@ TEST_CASE("the store stops serving when etcd is rolled back, because revisions w
   etcd.kill(0);
   etcd.restore(0);
   etcd.start(0);
-  REQUIRE(soon([&] { return store->stats().not_serving_reason.find("went back") != std::string::npos; }));
+  REQUIRE(soon([&] { return store->stats().not_serving_reason.contains("went back"); }));
   CHECK(value_in(*store, "a") == "2");
   CHECK(value_in(*open_etcd_store(options).value(), "a") == "1");  // a new process accepts the older data
 }

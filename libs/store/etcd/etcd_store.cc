@@ -40,7 +40,7 @@ void Wake::clear() const {
 }
 
 Error error_of(const CallEnd& end) {
-  const auto contains = [&](std::string_view text) { return end.message.find(text) != std::string::npos; };
+  const auto contains = [&](std::string_view text) { return end.message.contains(text); };
   const std::string said =
       "etcd: " + (end.message.empty() ? "status " + std::to_string(end.code) : end.message);
   if (is_compacted(end)) return make_error(ErrorCode::kCompacted, "that revision has been compacted");
@@ -61,7 +61,7 @@ Error error_of(const CallEnd& end) {
 }
 
 bool is_compacted(const CallEnd& end) {
-  return end.code == kGrpcOutOfRange && end.message.find("compacted") != std::string::npos;
+  return end.code == kGrpcOutOfRange && end.message.contains("compacted");
 }
 
 std::int64_t EtcdStore::now_ms() { return system_clock().now_ms(); }
@@ -333,8 +333,7 @@ Result<std::unique_ptr<Store>> open_etcd_store(EtcdStoreOptions options) {
   if (options.certificate_path.empty() != options.key_path.empty())
     return refuse("--etcd-certfile and --etcd-keyfile must be set together");
   const std::string& prefix = options.prefix;
-  if (prefix.size() < 2 || prefix.front() != '/' || prefix.back() == '/' ||
-      prefix.find('\0') != std::string::npos)
+  if (prefix.size() < 2 || prefix.front() != '/' || prefix.back() == '/' || prefix.contains('\0'))
     return refuse("--etcd-prefix must begin with / and end with something else, like /coxswain");
   const bool tls = !options.ca_path.empty() || !options.certificate_path.empty();
   if (tls && options.plain) return refuse("etcd+plain:// and --etcd-*file are mutually exclusive");

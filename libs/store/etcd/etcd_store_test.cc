@@ -41,13 +41,13 @@ std::string refusal(const EtcdStoreOptions& options, ErrorCode code) {
   const auto opened = open_etcd_store(options);
   REQUIRE_FALSE(opened.ok());
   CHECK(opened.error().code == code);
-  CHECK(opened.error().message.find('\n') == std::string::npos);
+  CHECK(!opened.error().message.contains('\n'));
   return opened.error().message;
 }
 
 bool says(const std::string& text, const std::string& part) {
   UNSCOPED_INFO(text);
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 TEST_CASE("the next process sees the writes of the previous one, and watches resume") {

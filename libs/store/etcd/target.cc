@@ -39,7 +39,7 @@ Result<EtcdEndpoint> parse_endpoint(std::string_view text) {
 }  // namespace
 
 std::string to_string(const EtcdEndpoint& endpoint) {
-  const bool six = endpoint.host.find(':') != std::string::npos;
+  const bool six = endpoint.host.contains(':');
   return (six ? "[" + endpoint.host + "]" : endpoint.host) + ":" + std::to_string(endpoint.port);
 }
 

@@ -135,8 +135,8 @@ TEST_CASE("etcd: a stored value has the id of its transaction and the position o
 TEST_CASE("etcd: the format key of another program or a newer release is refused") {
   CHECK(check_format(encode_format("a-b")).ok());
   CHECK_FALSE(check_format("coxswain etcd store 1x a-b").ok());
-  CHECK(check_format("coxswain etcd store 2 a").error().message.find("newer release") != std::string::npos);
-  CHECK(check_format("k8s").error().message.find("not written by Coxswain") != std::string::npos);
+  CHECK(check_format("coxswain etcd store 2 a").error().message.contains("newer release"));
+  CHECK(check_format("k8s").error().message.contains("not written by Coxswain"));
 }
 
 TEST_CASE("etcd: the address of etcd is parsed") {

@@ -7,9 +7,7 @@ namespace {
 constexpr std::size_t kMostSent = 200;  // limits concurrent writes; etcd allows 250 streams over TLS
 constexpr std::int64_t kRetryMs = 20;
 
-bool contains(const CallEnd& end, std::string_view text) {
-  return end.message.find(text) != std::string::npos;
-}
+bool contains(const CallEnd& end, std::string_view text) { return end.message.contains(text); }
 
 // etcd returns these errors before it proposes the write to its members, or when the write had no effect.
 bool surely_not_executed(const CallEnd& end) {

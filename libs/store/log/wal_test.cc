@@ -143,7 +143,7 @@ TEST_CASE("a flipped bit anywhere in a committed entry is reported, never droppe
       for (std::uint64_t n = 1; n <= 20; ++n) REQUIRE(again.entries[n - 1] == body(n));
     } else {
       REQUIRE(again.wal.error().code == ErrorCode::kCorruption);
-      REQUIRE(again.wal.error().message.find("nothing was changed") != std::string::npos);
+      REQUIRE(again.wal.error().message.contains("nothing was changed"));
     }
   }
 }

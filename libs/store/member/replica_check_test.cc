@@ -151,7 +151,7 @@ TEST_CASE("a member whose state differs stops, reports why, and refuses to resta
   Member& out = trio.member(wrong);
   CHECK(out.health() == Health::kStopped);
   CHECK(out.damage().find("the state of member " + std::to_string(wrong) + " differs") == 0);
-  CHECK(out.damage().find("replace it (coxctl") != std::string::npos);
+  CHECK(out.damage().contains("replace it (coxctl"));
   CHECK(trio.write(wrong, "k", "x").error().code == ErrorCode::kUnavailable);
   CHECK(trio.barrier(wrong).error().message == out.damage());
   CHECK_FALSE(out.hub()->watch("", 0).ok());
@@ -179,7 +179,7 @@ TEST_CASE("two members that differ both report it and continue") {
   trio.run(50);
   for (const std::uint64_t id : {1, 2}) {
     CHECK(trio.member(id).health() == Health::kServing);
-    CHECK(trio.member(id).applied().checks.alarm().find("no majority") != std::string::npos);
+    CHECK(trio.member(id).applied().checks.alarm().contains("no majority"));
     REQUIRE_FALSE(trio.host(id).events.empty());
     CHECK(trio.barrier(id).ok());
   }
@@ -192,7 +192,7 @@ TEST_CASE("a value that changed in memory is found without any write to it") {
   const_cast<char&>(trio.member(2).state().find("k6", &revision, &compacted)->value[0]) ^= 4;
   trio.run(100);
   CHECK(trio.member(2).health() == Health::kStopped);
-  CHECK(trio.member(2).damage().find("memory of this process is corrupt") != std::string::npos);
+  CHECK(trio.member(2).damage().contains("memory of this process is corrupt"));
   CHECK(trio.member(1).health() == Health::kServing);
   CHECK(trio.write(1, "k6", "w").ok());
 }
@@ -232,7 +232,7 @@ TEST_CASE("corrupt rows are detected at the start") {
   REQUIRE_FALSE(opened.ok());
   CHECK(opened.error().code == ErrorCode::kCorruption);
   CHECK(opened.error().message.find("the stored state is damaged") == 0);
-  CHECK(opened.error().message.find("snapshot rescue") != std::string::npos);
+  CHECK(opened.error().message.contains("snapshot rescue"));
 }
 
 TEST_CASE("a state without a seal is accepted and sealed") {

@@ -98,7 +98,7 @@ TEST_CASE("a copied state does not replace committed entries that it lacks") {
     CHECK(machine.stored() == last);
     CHECK(machine.confirmed == last);
     CHECK((machine.member.health() == Health::kStopped) == !row.taken);
-    CHECK((machine.reason.find("forgotten what they acknowledged") == std::string::npos) == row.taken);
+    CHECK((!machine.reason.contains("forgotten what they acknowledged")) == row.taken);
   }
 }
 

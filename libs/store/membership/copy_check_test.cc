@@ -37,7 +37,7 @@ TEST_CASE("a copy of a running member takes no part, even after the original has
   check.heard(&kOriginal, 20'000);
   CHECK(check.next() == nullptr);
   CHECK_FALSE(check.takes_part());
-  CHECK(check.why_not().find("was copied from a running member, which answers at b:1") != std::string::npos);
+  CHECK(check.why_not().contains("was copied from a running member, which answers at b:1"));
 }
 
 TEST_CASE("a machine that has moved waits until nothing uses its earlier address") {

@@ -142,7 +142,7 @@ TEST_CASE("every command has a level, and a release refuses commands above its o
       if (!decoded.ok()) CHECK(decoded.error().code == ErrorCode::kInvalidArgument);
     }
   }
-  CHECK(decode_command("\x63").error().message.find("this release is too old") != std::string::npos);
+  CHECK(decode_command("\x63").error().message.contains("this release is too old"));
 }
 
 TEST_CASE("a member whose release is too old for the group is refused") {
@@ -155,7 +155,7 @@ TEST_CASE("a member whose release is too old for the group is refused") {
   CHECK(roster.set_level(kNew));
   CHECK_FALSE(roster.set_level(kNew));
   for (const std::uint64_t id : {3, 4}) {  // A newly added member is checked too.
-    CHECK(admit(id, kOld).find("Install the release of the other members there") != std::string::npos);
+    CHECK(admit(id, kOld).contains("Install the release of the other members there"));
     CHECK(admit(id, kNew).empty());
   }
 }
@@ -303,7 +303,7 @@ TEST_CASE("members are upgraded one by one, and use new commands only after the 
     for (const std::uint64_t other : {1, 2, 3}) {
       CHECK(group.member(other).level() == kOld);
       CHECK_FALSE(group.compared(other));
-      CHECK(group.check(other).find("does not support this command") != std::string::npos);
+      CHECK(group.check(other).contains("does not support this command"));
     }
     group.put(id, "key", std::to_string(id));
     REQUIRE(group.start(id, kNew).ok());
@@ -383,7 +383,7 @@ TEST_CASE("a member with an older release refuses a state that is too new, and c
   const Result<void> started = group.start(3, kOld);
   REQUIRE_FALSE(started.ok());
   CHECK(started.error().code == ErrorCode::kInvalidArgument);
-  CHECK(started.error().message.find("Install the release of the other members here") != std::string::npos);
+  CHECK(started.error().message.contains("Install the release of the other members here"));
   group.put(1, "key", "value");
   REQUIRE(group.start(3, kNew).ok());
   group.run(100);
@@ -419,7 +419,7 @@ TEST_CASE("a restored group has the level of its first command, and an older rel
   }
   const Result<void> started = group.start(3, kOld);
   REQUIRE_FALSE(started.ok());
-  CHECK(started.error().message.find("Install the release of the other members here") != std::string::npos);
+  CHECK(started.error().message.contains("Install the release of the other members here"));
   REQUIRE(group.start(3, kNew).ok());
   group.run(100);
   CHECK(group.member(3).applied().revision == group.member(1).applied().revision);

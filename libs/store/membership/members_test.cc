@@ -76,7 +76,7 @@ TEST_CASE("a repeated replacement returns the same new member until that member 
   CHECK(again->change.txn.ops.empty());
   CHECK(again->change.record.id == 4);
   list.records[3].data_id = 99;
-  CHECK(plan_replace(list, now, 2).error().message.find("replaced by member 4") != std::string::npos);
+  CHECK(plan_replace(list, now, 2).error().message.contains("replaced by member 4"));
   CHECK(plan_replace(list, now, 4)->change.record.id == 5);
 }
 
@@ -127,7 +127,7 @@ TEST_CASE("the last voter cannot be removed until another member has its vote") 
   raft::Configuration now;
   now.voters = {1};
   now.learners = {2};
-  CHECK(plan_remove(list, now, 1).error().message.find("only one with a vote") != std::string::npos);
+  CHECK(plan_remove(list, now, 1).error().message.contains("only one with a vote"));
   CHECK_FALSE(plan_replace(list, now, 1).ok());
   CHECK(plan_remove(list, now, 2).ok());  // Member 2 can be removed, because its machine may be lost.
   now.voters = {1, 2};
@@ -164,7 +164,7 @@ TEST_CASE("an impossible replacement is refused") {
     const auto plan = plan_replace(row.list, now, row.id);
     REQUIRE_FALSE(plan.ok());
     CHECK(plan.error().code == row.code);
-    CHECK(plan.error().message.find(row.why) != std::string::npos);
+    CHECK(plan.error().message.contains(row.why));
   }
 }
 

@@ -23,7 +23,7 @@ bool has_store(Env& env, const std::string& dir) {
 }
 
 bool is_before(const ReplacedMember& member, std::uint64_t id) {
-  return std::find(member.before.begin(), member.before.end(), id) != member.before.end();
+  return std::ranges::contains(member.before, id);
 }
 
 // Returns the ids that the flags of the new member may name, the latest first. These are all members that

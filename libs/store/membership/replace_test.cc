@@ -60,9 +60,8 @@ TEST_CASE("a directory is not moved while a volume is mounted at it, its log or 
     REQUIRE(::mount(disk.c_str(), point.c_str(), nullptr, MS_BIND, nullptr) == 0);
     const Result<void> refused = check_can_be_moved(dir);
     REQUIRE_FALSE(refused.ok());
-    CHECK(refused.error().message.find("mounted at " + point) != std::string::npos);
-    CHECK(refused.error().message.find("copy its files into the folder") !=
-          std::string::npos);  // the advice for force-alone
+    CHECK(refused.error().message.contains("mounted at " + point));
+    CHECK(refused.error().message.contains("copy its files into the folder"));  // the advice for force-alone
     REQUIRE(unmount(point));
   }
   fs::remove_all(home);

@@ -76,9 +76,7 @@ bool comes_after(const DataLife& life, const Start& known) {
 // on a full disk. An old copy may have a full disk too, so if `life` lists earlier starts, `known` must be
 // among them.
 bool may_remember(const DataLife& life, const Start& known) {
-  const auto names = [&life](std::uint64_t process) {
-    return std::find(life.before.begin(), life.before.end(), process) != life.before.end();
-  };
+  const auto names = [&life](std::uint64_t process) { return std::ranges::contains(life.before, process); };
   return life.before.empty() || names(known.process) || names(0);
 }
 

@@ -263,9 +263,9 @@ TEST_CASE("the files of earlier releases have no checksum") {
 TEST_CASE("a member with an empty directory asks the others before it votes") {
   Standing standing;
   Beginner beginner{1, {2, 3}, true, false};
-  CHECK(why_not_to_vote(standing, beginner).find("waits for member 2 and member 3:") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("waits for member 2 and member 3:"));
   standing.answered(2, {});
-  CHECK(why_not_to_vote(standing, beginner).find("for member 3") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("for member 3"));
   beginner.waited = true;
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.waited = false;
@@ -276,9 +276,9 @@ TEST_CASE("a member with an empty directory asks the others before it votes") {
   CHECK(why_not_to_vote(standing, beginner).empty());
   standing.answered(3, make_error(kOtherDirectory, "another one"));
   beginner.waited = true;
-  CHECK(why_not_to_vote(standing, beginner).find("member 3 has data of this group") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("member 3 has data of this group"));
   beginner.empty = false;  // Two members began without member 3, which now returns with its old data.
-  CHECK(why_not_to_vote(standing, beginner).find("member 3 has data of this group") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("member 3 has data of this group"));
   beginner.strangers = {2};  // Member 3 has taken part in this group.
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.strangers = {2, 3};
@@ -287,7 +287,7 @@ TEST_CASE("a member with an empty directory asks the others before it votes") {
   // The reason stays the same, so it is logged only once.
   CHECK(why_not_to_vote(standing, beginner) == said);
   standing.answered(3, {});  // Member 3 has a new directory now.
-  CHECK(why_not_to_vote(standing, beginner).find("member 2 has data of this group") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("member 2 has data of this group"));
   standing.answered(2, {});
   CHECK(why_not_to_vote(standing, beginner).empty());
   standing.answered(2, make_error(kOldCopy, "an old copy"));
@@ -299,8 +299,8 @@ TEST_CASE("a restored member that is refused by an earlier restore explains how 
     Standing standing;
     standing.answered(1, make_error(code, "refused"));
     const std::string why = why_not_to_vote(standing, Beginner{3, {1}, false, true});
-    CHECK(why.find("stop member 1 and then restart this member") != std::string::npos);
-    CHECK(why.find("empty data directory") == std::string::npos);
+    CHECK(why.contains("stop member 1 and then restart this member"));
+    CHECK(!why.contains("empty data directory"));
   }
 }
 
@@ -349,8 +349,7 @@ TEST_CASE("a single member that began empty stops when a cluster with data claim
   beginner.began_empty = beginner.alone = true;
   CHECK(why_not_to_vote(standing, beginner).empty());
   standing.claimed_by = 2;
-  CHECK(why_not_to_vote(standing, beginner).find("member 2 has data of another cluster") !=
-        std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("member 2 has data of another cluster"));
   beginner.alone = false;  // A disk from another cluster must not stop a group of several members.
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.alone = beginner.has_had_others = true;  // the last member of a larger group
@@ -383,7 +382,7 @@ TEST_CASE("an empty member that another member refuses does not start a new grou
     CHECK(why_not_to_vote(standing, beginner).empty());
     standing.answered(3, row.error);
     const std::string said = why_not_to_vote(standing, beginner);
-    CHECK(said.find("member 3 refuses it: " + row.why) != std::string::npos);
+    CHECK(said.contains("member 3 refuses it: " + row.why));
     standing.answered(3, make_error(row.error.code, "the same, a minute later"));
     // The reason stays the same, so it is logged only once.
     CHECK(why_not_to_vote(standing, beginner) == said);
@@ -403,11 +402,10 @@ TEST_CASE("an empty member lets members with data lead, and does not choose betw
   CHECK(data_elsewhere(standing, beginner).history == kUntoldHistory);
   standing.histories[3] = 9;
   CHECK(data_elsewhere(standing, beginner).history == 9);
-  CHECK(data_elsewhere(standing, beginner).why_not_to_lead.find("waits for member 3") != std::string::npos);
+  CHECK(data_elsewhere(standing, beginner).why_not_to_lead.contains("waits for member 3"));
   CHECK(why_not_to_vote(standing, beginner).empty());
   standing.histories[2] = 13;
-  CHECK(why_not_to_vote(standing, beginner).find("members 2 and 3 have the data of two clusters") !=
-        std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).contains("members 2 and 3 have the data of two clusters"));
   beginner.empty = false;
   CHECK(data_elsewhere(standing, beginner).history == kUntoldHistory);
   CHECK(why_not_to_vote(standing, beginner).empty());

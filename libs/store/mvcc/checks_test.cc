@@ -114,7 +114,7 @@ TEST_CASE("when the only two members differ, there is an alarm and neither is ma
   CHECK(checks.alarm().empty());
   checks.report(10, 2, kWrong, members);
   CHECK(checks.marked().empty());
-  CHECK(checks.alarm().find("no majority says which is right") != std::string::npos);
+  CHECK(checks.alarm().contains("no majority says which is right"));
   checks.begin(20, 8, 2);
   checks.report(20, 1, kRight, members);
   checks.report(20, 2, kRight, members);

@@ -14,7 +14,7 @@ Level level_of_type(std::uint64_t type) {
   return type > kMost ? std::numeric_limits<Level>::max() : level_of(static_cast<Command::Type>(type));
 }
 
-bool valid_key(std::string_view key) { return !key.empty() && key.find('\0') == std::string_view::npos; }
+bool valid_key(std::string_view key) { return !key.empty() && !key.contains('\0'); }
 
 void decode_txn(WireReader* in, Txn* txn) {
   for (std::uint64_t n = in->varint(); n > 0 && in->ok(); --n) {

@@ -22,7 +22,7 @@ std::uint64_t fold(std::uint64_t a, std::uint64_t b) {
 std::uint64_t read64(const char* at) {
   std::uint64_t word = 0;
   std::memcpy(&word, at, sizeof word);
-  if constexpr (std::endian::native == std::endian::big) word = __builtin_bswap64(word);
+  if constexpr (std::endian::native == std::endian::big) word = std::byteswap(word);
   return word;
 }
 

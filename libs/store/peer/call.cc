@@ -23,7 +23,7 @@ std::string text_of(const PeerAddress& at) { return at.host + ":" + std::to_stri
 
 bool is_of_members(const TlsStream& stream) {
   const auto& groups = stream.organizations();
-  return std::find(groups.begin(), groups.end(), kMembersOrganization) != groups.end();
+  return std::ranges::contains(groups, kMembersOrganization);
 }
 
 Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at, MemberId to,

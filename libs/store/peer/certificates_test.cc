@@ -59,12 +59,12 @@ TEST_CASE("a port in use and invalid certificate files are named in the error") 
   options.port = one.address().port;
   const auto taken = TlsTransport::open(options);
   REQUIRE_FALSE(taken.ok());
-  CHECK(taken.error().message.find("127.0.0.1:" + std::to_string(options.port)) != std::string::npos);
+  CHECK(taken.error().message.contains("127.0.0.1:" + std::to_string(options.port)));
   options.port = 0;
   options.tls.key_path = "/nowhere.key";
   const auto keyless = TlsTransport::open(options);
   REQUIRE_FALSE(keyless.ok());
-  CHECK(keyless.error().message.find("/nowhere.key") != std::string::npos);
+  CHECK(keyless.error().message.contains("/nowhere.key"));
 }
 
 }  // namespace coxswain::store::testing

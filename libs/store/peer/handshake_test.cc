@@ -100,7 +100,7 @@ TEST_CASE("a process answers a check for a copy, even before it connects to othe
   });
   CHECK(eventually([&] {
     const std::lock_guard lock(mutex);
-    return said.find("was copied from a running member") != std::string::npos;
+    return said.contains("was copied from a running member");
   }));
   Peer three(authority, 3);
   three.transport->set_peers({{1, first.address()}});

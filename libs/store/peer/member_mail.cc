@@ -104,7 +104,7 @@ class MemberMail::Sender {
     if (process_ != 0 && process != 0 && process != process_) held_.shut();
     next_ = at;
     if (at == at_) return;
-    if (std::find(elsewhere_.begin(), elsewhere_.end(), at) != elsewhere_.end()) return;
+    if (std::ranges::contains(elsewhere_, at)) return;
     if (elsewhere_.size() >= kMostElsewhere) elsewhere_.pop_back();
     elsewhere_.push_back(at);
   }

@@ -60,7 +60,7 @@ std::string Peer::all_refusals() {
 
 bool Peer::refused(const std::string& words) {
   const std::lock_guard lock(mutex);
-  return refusals.find(words) != std::string::npos;
+  return refusals.contains(words);
 }
 
 Relay::Relay(PeerAddress to, std::size_t cut_after, int cuts, bool answers)

@@ -135,7 +135,7 @@ TEST_CASE("the error names a newer version, and a false length allocates nothing
   const Result<Message> read = decode_message(newer);
   REQUIRE_FALSE(read.ok());
   CHECK(read.error().code == ErrorCode::kUnimplemented);
-  CHECK(read.error().message.find("version 2") != std::string::npos);
+  CHECK(read.error().message.contains("version 2"));
 
   Message m = append();
   m.entries.clear();

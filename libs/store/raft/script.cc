@@ -239,7 +239,7 @@ std::string Play::expect_sent(const Words& words) {
     seen += "\n    " + line;
     const std::vector<std::string> parts = split(line, ' ');
     const bool same = std::all_of(words.begin() + 2, words.end(), [&](const std::string& word) {
-      return std::find(parts.begin(), parts.end(), word) != parts.end();
+      return std::ranges::contains(parts, word);
     });
     if (words[1] == "sent" && same) return "";
     if (words[1] == "unsent" && same) return "but " + line;
@@ -254,7 +254,7 @@ std::string Play::expect(const Words& words) {
   const Raft& raft = *member.raft;
   const std::string& what = words[2];
   const std::string wanted = words.size() > 3 ? words[3] : "";
-  if (std::find(kRoles.begin(), kRoles.end(), what) != kRoles.end())
+  if (std::ranges::contains(kRoles, what))
     return compare(what, kRoles[static_cast<std::size_t>(raft.role())]);
   if (what == "term") return compare(wanted, std::to_string(raft.term()));
   if (what == "of")

@@ -25,9 +25,8 @@ TEST_CASE("copies of the machines do not shut out members that are restarted", "
     REQUIRE(eventually([&] { return cluster.get(id, "key") == "later"; }));
   }
   for (const auto& copy : copies) {
-    CHECK(eventually([&] {
-      return copy->stats().not_serving_reason.find("was copied from a running member") != std::string::npos;
-    }));
+    CHECK(eventually(
+        [&] { return copy->stats().not_serving_reason.contains("was copied from a running member"); }));
   }
   for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.get(id, "key") == "later");
   CHECK_FALSE(cluster.told("is an old copy"));
@@ -43,7 +42,7 @@ TEST_CASE("a copied machine whose network comes up late checks for its original 
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
   const std::unique_ptr<Store> copy = cluster.start_copy(1);
   const auto says = [&copy](const std::string& words) {
-    return eventually([&] { return copy->stats().not_serving_reason.find(words) != std::string::npos; });
+    return eventually([&] { return copy->stats().not_serving_reason.contains(words); });
   };
   REQUIRE(eventually([&] { return cluster.told("whether another process runs with the same data"); }));
   REQUIRE(says("no leader is known"));

@@ -252,11 +252,11 @@ TEST_CASE("a failed fsync stops the member, and a restart recovers all acknowled
     CHECK(store->txn_wait({{}, {put("a", "2")}}).error().code == ErrorCode::kDeadlineExceeded);
     const auto next = store->txn_wait({{}, {put("a", "3")}});
     CHECK(next.error().code == ErrorCode::kUnavailable);
-    CHECK(next.error().message.find("restart") != std::string::npos);
+    CHECK(next.error().message.contains("restart"));
     // The member asks for the restart once it has checked that its state can be read.
     for (int i = 0; i < 1000 && health_of(*store).needs_restart.empty(); ++i)
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    CHECK(health_of(*store).needs_restart.find("restart") != std::string::npos);
+    CHECK(health_of(*store).needs_restart.contains("restart"));
     CHECK(store->stats().read_only);
     CHECK(store->get("a").value()->value == "1");
   }
@@ -344,7 +344,7 @@ TEST_CASE("without file descriptors, writes use the spare segments and are then 
   }
   CHECK(written > 16);  // the writes have also filled two spare segments of 8 KiB
   REQUIRE(result.error().code == ErrorCode::kResourceExhausted);
-  CHECK(result.error().message.find("too many open files") != std::string::npos);
+  CHECK(result.error().message.contains("too many open files"));
   CHECK(health_of(*store).needs_restart.empty());
   machine.env.set_no_descriptors(false);
   machine.clock.advance_ms(2000);
@@ -371,9 +371,9 @@ TEST_CASE("a full disk makes the store read-only, with a reason, until there is 
     result = store->txn_wait({{}, {put("a", std::string(1000, 'x'))}});
   }
   REQUIRE(result.error().code == ErrorCode::kResourceExhausted);
-  CHECK(result.error().message.find("space") != std::string::npos);
+  CHECK(result.error().message.contains("space"));
   CHECK(store->stats().read_only);
-  CHECK(store->stats().read_only_reason.find("space") != std::string::npos);
+  CHECK(store->stats().read_only_reason.contains("space"));
   CHECK(store->revision() == last);
   CHECK(store->get("a").value()->mod_revision == last);
   give_room(machine, *store, last);
@@ -506,8 +506,7 @@ TEST_CASE("bounds: the queue and the size of a transaction") {
   };
   CHECK(refusal({put("a", std::string(61, 'x'))}) ==
         "the object has 61 bytes; the store takes at most 60 of one");
-  CHECK(refusal({put("a", std::string(60, 'x')), put("b", std::string(60, 'x'))}).find("at most 100") !=
-        std::string::npos);
+  CHECK(refusal({put("a", std::string(60, 'x')), put("b", std::string(60, 'x'))}).contains("at most 100"));
   CHECK(store->txn_wait({{}, {put("b", std::string(60, 'x'))}}).ok());
   // Hold the store's thread in a callback, then fill the mailbox.
   std::atomic<bool> held{false};

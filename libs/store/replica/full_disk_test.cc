@@ -155,7 +155,7 @@ TEST_CASE("without inodes new data is refused, and everything can be deleted, al
     const auto refused = machine.write_once(**store, put("new", "x"));
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.error().code == ErrorCode::kResourceExhausted);
-    CHECK(refused.error().message.find("inodes") != std::string::npos);
+    CHECK(refused.error().message.contains("inodes"));
     for (int i = 0; i < kObjects / 2; ++i) REQUIRE(machine.write(**store, remove(key(i), "")).ok());
   }
   const auto store = machine.boot();

@@ -242,7 +242,7 @@ TEST_CASE("a member that can receive but not send reports that it does not serve
   REQUIRE(comes_to(group->member(other), true));
   group->mute(other, true);
   CHECK(comes_to(group->member(other), false));
-  CHECK(group->member(other).stats().not_serving_reason.find("reads fail") != std::string::npos);
+  CHECK(group->member(other).stats().not_serving_reason.contains("reads fail"));
   CHECK(group->member(leader).stats().serving);
   group->mute(other, false);
   CHECK(comes_to(group->member(other), true));
@@ -267,7 +267,7 @@ TEST_CASE("a follower whose disk is full soon refuses reads with the reason") {
   const Result<void> fresh = barrier(group->member(full));
   REQUIRE_FALSE(fresh.ok());
   CHECK(fresh.error().code == ErrorCode::kUnavailable);
-  CHECK(fresh.error().message.find("space") != std::string::npos);
+  CHECK(fresh.error().message.contains("space"));
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(40));
   CHECK(comes_to(group->member(full), false));
   disks[static_cast<std::size_t>(full)]->set_space(std::nullopt);

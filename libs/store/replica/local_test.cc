@@ -74,7 +74,7 @@ TEST_CASE("damage to the files of the state is repaired from memory") {
   if (damage == "a deleted folder") std::filesystem::remove_all(state);
   if (hourly) {
     clock.now += 3'600'000;
-    REQUIRE(eventually([&] { return store->stats().alarm.find("has repaired") != std::string::npos; }));
+    REQUIRE(eventually([&] { return store->stats().alarm.contains("has repaired"); }));
     CHECK(store->get("k1", 100).error().code == ErrorCode::kCompacted);
   }
   const std::string before = show(store->range({}).value().entries);
@@ -96,7 +96,7 @@ TEST_CASE("the repair before the exit is repeated after a failure") {
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
   const std::string obstacle = options.dir + "/state.adopt";  // no copy can begin while this marker exists
   options.on_event = [&](const std::string& event) {
-    if (event.find("has failed so far") != std::string::npos) std::filesystem::remove(obstacle);
+    if (event.contains("has failed so far")) std::filesystem::remove(obstacle);
   };
   auto store = open_local_store(options).value();
   for (const std::string& table : tables_by_size(options.dir + "/state")) spoil_file(table, 0);
@@ -154,7 +154,7 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
   std::filesystem::rename(log, elsewhere);
   const auto opened = open_local_store(options);
   REQUIRE_FALSE(opened.ok());
-  CHECK(opened.error().message.find("has no log, but this store had one") != std::string::npos);
+  CHECK(opened.error().message.contains("has no log, but this store had one"));
   std::filesystem::remove_all(log);
   std::filesystem::rename(elsewhere, log);
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
@@ -168,7 +168,7 @@ TEST_CASE("a store does not start afresh if its only log file is empty or has a 
   std::filesystem::resize_file(options.dir + "/raft/00000000000000000001.wal", GENERATE(0u, 20u));
   const auto opened = open_local_store(options);
   REQUIRE_FALSE(opened.ok());
-  CHECK(opened.error().message.find("has no log, but this store had one") != std::string::npos);
+  CHECK(opened.error().message.contains("has no log, but this store had one"));
 }
 
 TEST_CASE("a store that lacks RocksDB's file CURRENT keeps its tables") {
@@ -180,7 +180,7 @@ TEST_CASE("a store that lacks RocksDB's file CURRENT keeps its tables") {
   for (int start = 0; start < 2; ++start) {
     const auto opened = open_local_store(options);
     REQUIRE_FALSE(opened.ok());
-    CHECK(opened.error().message.find("CURRENT is missing") != std::string::npos);
+    CHECK(opened.error().message.contains("CURRENT is missing"));
   }
   std::filesystem::rename(elsewhere, current);
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
@@ -199,7 +199,7 @@ TEST_CASE("a store whose disk hangs reports this, and refuses the requests that 
   CHECK(store->stats().serving);
   auto waiting = std::async(std::launch::async, [&] { return store->txn_wait({{}, {put("b", "1")}}); });
   REQUIRE(eventually([&] { return !store->stats().serving; }));
-  CHECK(store->stats().not_serving_reason.find("disk") != std::string::npos);
+  CHECK(store->stats().not_serving_reason.contains("disk"));
   CHECK(store->txn_wait({{}, {put("c", "1")}}).error().code == ErrorCode::kUnavailable);
   CHECK(waiting.get().error().code == ErrorCode::kUnavailable);
   disk.set_value();
@@ -247,7 +247,7 @@ TEST_CASE("a store whose directory or log is moved away takes no more writes") {
   std::filesystem::rename(options.dir + part, dir.path() + "/elsewhere");
   // The store checks its paths several times a second.
   CHECK(eventually([&] { return !store->txn_wait({{}, {put("key", "lost")}}).ok(); }));
-  CHECK(store->stats().not_serving_reason.find("was moved or deleted") != std::string::npos);
+  CHECK(store->stats().not_serving_reason.contains("was moved or deleted"));
 }
 
 TEST_CASE("a store refuses a data directory that is in use or has an unknown format") {
@@ -258,7 +258,7 @@ TEST_CASE("a store refuses a data directory that is in use or has an unknown for
     const auto second = open_local_store(options);
     REQUIRE_FALSE(second.ok());
     CHECK(second.error().code == ErrorCode::kUnavailable);
-    CHECK(second.error().message.find("another process") != std::string::npos);
+    CHECK(second.error().message.contains("another process"));
   }
   CHECK(open_local_store(options).ok());
   // Format 2 differs only in the allowed commands.
@@ -362,7 +362,7 @@ Result<TxnResult> remove_with_retries(Store& store, const Op& removal) {
   Result<TxnResult> result = TxnResult();
   REQUIRE(eventually([&] {
     result = store.txn_wait({{}, {removal}});
-    return result.ok() || result.error().message.find("retry after earlier deletions") == std::string::npos;
+    return result.ok() || !result.error().message.contains("retry after earlier deletions");
   }));
   return result;
 }
@@ -406,7 +406,7 @@ TEST_CASE(
     CHECK(read_only);
     REQUIRE_FALSE(result.ok());
     CHECK(result.error().code == ErrorCode::kResourceExhausted);
-    CHECK(result.error().message.find("database space exceeded") != std::string::npos);
+    CHECK(result.error().message.contains("database space exceeded"));
     CHECK(count > 500);
     if (others) fill(mount_point + "/images");
     if (restart) {
@@ -429,7 +429,7 @@ TEST_CASE(
     CHECK(resumes);
     const std::lock_guard lock(mutex);
     REQUIRE_FALSE(events.empty());
-    CHECK(events.front().find("new data is refused") != std::string::npos);
+    CHECK(events.front().contains("new data is refused"));
   }
   CHECK(::umount2(mount_point.c_str(), MNT_DETACH) == 0);
 }

@@ -55,7 +55,7 @@ TEST_CASE("a lost disk is detected even before the state has recorded its data d
         (*transport)->send(late);
         std::string life;
         std::getline(std::ifstream(cluster.dir(late.to) + "/LIFE"), life, '\0');
-        return life.find("met 3 12345\n") != std::string::npos;
+        return life.contains("met 3 12345\n");
       }));
     }
     (*transport)->stop();
@@ -102,9 +102,7 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   REQUIRE(eventually([&] { return cluster.get(copied % 3 + 1, "key") == "new"; }));
   cluster.put_copy_back(copied);
   cluster.open(copied, cluster.of_three(copied));
-  const auto stopped = [&] {
-    return cluster[copied].stats().not_serving_reason.find("old copy") != std::string::npos;
-  };
+  const auto stopped = [&] { return cluster[copied].stats().not_serving_reason.contains("old copy"); };
   // A new leader cannot recognise the copy, because it never saw the member's earlier log. The leader changes
   // only on a busy machine.
   const auto new_term = [&] { return cluster.admin(leader).status().term != term; };
@@ -113,7 +111,7 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   cluster.close(copied);
   const auto again = open_group_store(cluster.of_three(copied));
   REQUIRE_FALSE(again.ok());
-  CHECK(again.error().message.find("an old copy?") != std::string::npos);
+  CHECK(again.error().message.contains("an old copy?"));
   CHECK_THAT(force_alone_warning(cluster.dir(copied)), Catch::Contains("old copy"));
 }
 

@@ -84,7 +84,7 @@ TEST_CASE("a group of one grows to three and shrinks again", "[open-group]") {
     GroupStoreOptions joining =
         cluster.options(next, next == 2 ? std::vector<std::uint64_t>{1} : std::vector<std::uint64_t>{1, 2});
     joining.join = true;
-    CHECK(open_group_store(joining).error().message.find("cluster id") != std::string::npos);
+    CHECK(open_group_store(joining).error().message.contains("cluster id"));
     joining.cluster_id = id;
     cluster.open(next, joining);
     CHECK(eventually([&] { return cluster.promote(1, next).ok(); }));
@@ -97,10 +97,8 @@ TEST_CASE("a group of one grows to three and shrinks again", "[open-group]") {
   const std::uint64_t leader = cluster.leader();
   const std::uint64_t stays = leader % 3 + 1;
   REQUIRE(cluster.remove(stays, leader).ok());
-  CHECK(eventually([&] {
-    return cluster[leader].stats().not_serving_reason.find("was removed from this cluster") !=
-           std::string::npos;
-  }));
+  CHECK(eventually(
+      [&] { return cluster[leader].stats().not_serving_reason.contains("was removed from this cluster"); }));
   CHECK(eventually([&] { return cluster.told("removed: member " + std::to_string(leader)); }));
   CHECK(cluster.promote(stays, leader).error().code == ErrorCode::kConflict);
   REQUIRE(eventually([&] { return cluster.put(stays, "two", "members").ok(); }));
@@ -404,8 +402,7 @@ TEST_CASE("a new release is installed on one member after the other", "[open-gro
   cluster.close(3);
   const auto downgraded = open_group_store(options(3, kBefore));
   REQUIRE_FALSE(downgraded.ok());
-  CHECK(downgraded.error().message.find("Install the release of the other members here") !=
-        std::string::npos);
+  CHECK(downgraded.error().message.contains("Install the release of the other members here"));
   cluster.open(3, options(3, this_release()));
   REQUIRE(cluster.add(1, 4).ok());
   GroupStoreOptions joining = cluster.options(4, {1, 2, 3});
@@ -414,8 +411,7 @@ TEST_CASE("a new release is installed on one member after the other", "[open-gro
   joining.release = kBefore;
   cluster.open(4, joining);
   CHECK(eventually([&] {
-    return cluster[4].stats().not_serving_reason.find("member 4 runs a release that is too old") !=
-           std::string::npos;
+    return cluster[4].stats().not_serving_reason.contains("member 4 runs a release that is too old");
   }));
   cluster.close(4);
   joining.release = this_release();

@@ -47,7 +47,7 @@ TEST_CASE("a restored member does not record members of an earlier restore that 
     GroupStoreOptions unreachable = cluster.of_restored(id);
     unreachable.listen_address = "127.0.0.2";  // member 1 never learns that the others refuse it
     unreachable.local.on_event = [&refused, id](const std::string& text) {
-      if (text.find("member 1 had another data directory") != std::string::npos) refused[id] = true;
+      if (text.contains("member 1 had another data directory")) refused[id] = true;
     };
     cluster.open(id, unreachable);
   }

@@ -83,7 +83,7 @@ bool Cluster::says(std::uint64_t id, const std::string& words) {
   std::string reason;
   const bool said = eventually([&] {
     reason = stores_.at(id)->stats().not_serving_reason;
-    return reason.find(words) != std::string::npos;
+    return reason.contains(words);
   });
   if (!said) UNSCOPED_INFO("member " << id << " says: " << reason);
   return said;
@@ -273,7 +273,7 @@ GroupStoreOptions Cluster::restarted(GroupStoreOptions flags) {
 
 bool Cluster::told(const std::string& what) {
   const std::lock_guard lock(mutex_);
-  return told_.find(what) != std::string::npos;
+  return told_.contains(what);
 }
 
 std::string Cluster::address_of(const ReservedPort& port) {

@@ -21,7 +21,7 @@ TEST_CASE("force-alone does not create an empty log for a member that has lost i
   std::filesystem::rename(cluster.dir(1) + "/raft", cluster.dir(1) + ".unmounted");
   const auto forced = ForceAlone::open(cluster.dir(1));
   REQUIRE_FALSE(forced.ok());
-  CHECK(forced.error().message.find("has no log") != std::string::npos);
+  CHECK(forced.error().message.contains("has no log"));
   CHECK_FALSE(open_group_store(cluster.of_three(1)).ok());
 }
 
@@ -52,9 +52,8 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
       cluster.open(id, cluster.options(id, id == 2 ? std::vector<std::uint64_t>{1, 3}
                                                    : std::vector<std::uint64_t>{1, 2}));
     for (std::uint64_t id = 2; id <= 3; ++id) {
-      CHECK(eventually([&] {
-        return cluster[id].stats().not_serving_reason.find("has data of this group") != std::string::npos;
-      }));
+      CHECK(eventually(
+          [&] { return cluster[id].stats().not_serving_reason.contains("has data of this group"); }));
     }
     // This write comes long after an election time-out.
     CHECK(!cluster.put(2, "key", "of an empty cluster").ok());
@@ -71,16 +70,14 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     cluster.wipe(3);
     std::filesystem::rename(cluster.dir(3) + ".old", cluster.dir(3));
     cluster.open(3, cluster.options(3, {1, 2}));
-    CHECK(eventually(
-        [&] { return cluster[3].stats().not_serving_reason.find("is an old copy") != std::string::npos; }));
+    CHECK(eventually([&] { return cluster[3].stats().not_serving_reason.contains("is an old copy"); }));
     CHECK(eventually([&] { return cluster.put(1, "key", "of the others").ok(); }));
     cluster.close(1);
     cluster.close(2);
     for (int i = 0; i < 2; ++i) {  // the old copy now knows its status without the other members
       cluster.close(3);
       cluster.open(3, cluster.options(3, {1, 2}));
-      CHECK(eventually(
-          [&] { return cluster[3].stats().not_serving_reason.find("is an old copy") != std::string::npos; }));
+      CHECK(eventually([&] { return cluster[3].stats().not_serving_reason.contains("is an old copy"); }));
     }
   }
   SECTION("without its log") {
@@ -93,8 +90,8 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     move("", "/moved");
     const auto opened = open_group_store(cluster.options(3, {1, 2}));
     REQUIRE(!opened.ok());
-    CHECK(opened.error().message.find("this store had one") != std::string::npos);
-    CHECK(opened.error().message.find("coxctl store member replace 3") != std::string::npos);
+    CHECK(opened.error().message.contains("this store had one"));
+    CHECK(opened.error().message.contains("coxctl store member replace 3"));
     move("/moved", "");
     cluster.open(3, cluster.options(3, {1, 2}));  // its volume is mounted again
     CHECK(eventually([&] { return cluster.get(3, "key") == "value"; }));
@@ -106,7 +103,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     cluster.put_copy_back(3, "/raft");
     const auto opened = open_group_store(cluster.of_three(3));
     REQUIRE(!opened.ok());
-    CHECK(opened.error().message.find("is an old copy of the log") != std::string::npos);
+    CHECK(opened.error().message.contains("is an old copy of the log"));
     CHECK_THAT(force_alone_warning(cluster.dir(3)), Catch::Contains("is an old copy of the log"));
     cluster.close(2);
     CHECK(force_alone_warning(cluster.dir(2)).empty());
@@ -117,7 +114,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     std::filesystem::rename(file, aside);
     const auto opened = open_group_store(cluster.of_three(3));
     REQUIRE(!opened.ok());
-    CHECK(opened.error().message.find("raft/STARTS is missing") != std::string::npos);
+    CHECK(opened.error().message.contains("raft/STARTS is missing"));
     std::filesystem::rename(aside, file);
     cluster.open(3, cluster.of_three(3));
     CHECK(cluster.get(3, "key") == "value");
@@ -129,7 +126,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     std::filesystem::rename(dir + "/MEMBER", dir + ".member");
     std::filesystem::remove(dir + also);
     const auto refused = [](const Result<std::unique_ptr<Store>>& opened) {
-      return !opened.ok() && opened.error().message.find("MEMBER is missing") != std::string::npos;
+      return !opened.ok() && opened.error().message.contains("MEMBER is missing");
     };
     REQUIRE(refused(open_group_store(cluster.of_three(1))));
     CHECK(refused(open_group_store(cluster.options(1, {}))));
@@ -143,20 +140,20 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     std::filesystem::create_directory_symlink(elsewhere, state);
     const auto opened = open_group_store(cluster.of_three(3));
     REQUIRE(!opened.ok());
-    CHECK(opened.error().message.find("or it is a link") != std::string::npos);
+    CHECK(opened.error().message.contains("or it is a link"));
   }
   SECTION("another member's") {
     cluster.close(3);
     GroupStoreOptions wrong = cluster.options(2, {1, 3});
     wrong.local.dir = cluster.dir(3);
-    CHECK(open_group_store(wrong).error().message.find("of member 3, not of member 2") != std::string::npos);
+    CHECK(open_group_store(wrong).error().message.contains("of member 3, not of member 2"));
   }
   SECTION("another cluster's") {
     cluster.close(3);
     GroupStoreOptions wrong = cluster.options(3, {1, 2});
     wrong.cluster_id = "other";
-    CHECK(open_group_store(wrong).error().message.find("a member of cluster other") != std::string::npos);
-    CHECK(open_local_store(wrong.local).error().message.find("member 3 of a group") != std::string::npos);
+    CHECK(open_group_store(wrong).error().message.contains("a member of cluster other"));
+    CHECK(open_local_store(wrong.local).error().message.contains("member 3 of a group"));
   }
   SECTION("in use") {
     CHECK(open_group_store(cluster.options(3, {1, 2})).error().code == ErrorCode::kUnavailable);
@@ -167,8 +164,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     LocalStoreOptions alone;
     alone.dir = cluster.dir(3);
     REQUIRE(open_local_store(alone).ok());
-    CHECK(open_group_store(cluster.options(3, {1, 2})).error().message.find("was alone") !=
-          std::string::npos);
+    CHECK(open_group_store(cluster.options(3, {1, 2})).error().message.contains("was alone"));
   }
 }
 

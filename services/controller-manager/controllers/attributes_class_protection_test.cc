@@ -55,7 +55,7 @@ TEST_CASE("a VolumeAttributesClass without the finalizer gets it, and keeps its 
   CHECK(eventually([&] {
     const std::string text =
         json::write(*cluster.api.json("GET", classes + "/old", 200).find_path({"metadata", "finalizers"}));
-    return text.find("kubernetes.io/vac-protection") != text.npos && text.find("a.io/b") != text.npos;
+    return text.contains("kubernetes.io/vac-protection") && text.contains("a.io/b");
   }));
 }
 

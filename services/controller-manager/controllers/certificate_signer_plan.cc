@@ -23,7 +23,7 @@ constexpr std::int64_t kBackdateMs = 5 * 60'000;  // allows for clock skew
 bool is_reserved(const std::string& name) {
   return name == "system:masters" || name == "system:apiserver" || name == pki::kKubeletClientUser ||
          name == pki::kKubeletClientGroup || name == pki::kFrontProxyUser ||
-         name.starts_with("system:store-member") || name.find('\0') != std::string::npos;
+         name.starts_with("system:store-member") || name.contains('\0');
 }
 
 // These two functions return why the request is refused, or "" if it is allowed.

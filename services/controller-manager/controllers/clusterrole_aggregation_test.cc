@@ -7,8 +7,7 @@ TEST_CASE("a ClusterRole aggregates the rules of the selected ClusterRoles") {
   TestCluster cluster;
   const std::string roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
   const auto has = [&](const std::string& role, const std::string& resource) {
-    return cluster.api.send("GET", roles + "/" + role)->body().find("\"" + resource + "\"") !=
-           std::string::npos;
+    return cluster.api.send("GET", roles + "/" + role)->body().contains("\"" + resource + "\"");
   };
   cluster.run("clusterrole_aggregation");
   CHECK(eventually(

@@ -342,8 +342,7 @@ DaemonNode DaemonPlacement::on(const api::core::v1::Node& node) const {
 bool DaemonRevision::has(const PodView& pod) const {
   const auto& labels = pod.metadata.labels;
   const auto hash = labels.find(std::string(kRevisionLabel));
-  if (hash != labels.end() && std::find(hashes.begin(), hashes.end(), hash->second) != hashes.end())
-    return true;
+  if (hash != labels.end() && std::ranges::contains(hashes, hash->second)) return true;
   const auto made = labels.find(std::string(kTemplateGenerationLabel));
   return !generation.empty() && made != labels.end() && made->second == generation;
 }

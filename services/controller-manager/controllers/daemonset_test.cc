@@ -133,9 +133,8 @@ TEST_CASE("a DaemonSet creates no pod that its selector excludes") {
     "selector":{"matchExpressions":[{"key":"controller-revision-hash","operator":"DoesNotExist"}]},
     "template":{"spec":{"containers":[{"name":"c","image":"i"}]}}}})");
   cluster.run("daemonset");
-  CHECK(eventually([&] {
-    return json::write(items(cluster, "/api/v1/events")).find("The selector excludes") != std::string::npos;
-  }));
+  CHECK(eventually(
+      [&] { return json::write(items(cluster, "/api/v1/events")).contains("The selector excludes"); }));
   CHECK(items(cluster, kPods).empty());
 }
 

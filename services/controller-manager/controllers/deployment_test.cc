@@ -34,10 +34,8 @@ TEST_CASE("a Deployment creates no ReplicaSet that its selector excludes") {
     "selector":{"matchLabels":{"pod-template-hash":"x"}},"template":{
     "metadata":{"labels":{"pod-template-hash":"x"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}})");
   cluster.run("deployment");
-  CHECK(eventually([&] {
-    return cluster.api.send("GET", "/api/v1/events")->body().find("must not use the label") !=
-           std::string::npos;
-  }));
+  CHECK(eventually(
+      [&] { return cluster.api.send("GET", "/api/v1/events")->body().contains("must not use the label"); }));
   CHECK(cluster.requests("POST /apis/apps") == 0);
 }
 

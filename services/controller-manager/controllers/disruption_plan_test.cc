@@ -61,7 +61,7 @@ TEST_CASE("how many disruptions a budget allows") {
     REQUIRE(plan.status.conditions.size() == 1);
     CHECK(plan.status.conditions[0].status == (row.allowed > 0 ? "True" : "False"));
     CHECK(plan.status.conditions[0].reason == (row.allowed > 0 ? "SufficientPods" : "InsufficientPods"));
-    const bool evicted = std::string(row.pods).find('e') != std::string::npos;
+    const bool evicted = std::string(row.pods).contains('e');
     CHECK(plan.status.disruptedPods.size() == (evicted ? 1 : 0));
     CHECK(plan.recheck_ms == (evicted ? 60'000 : -1));
   }

@@ -95,7 +95,7 @@ TEST_CASE("a Service gets no second EndpointSlice while the informer does not sh
   cluster.release();
   CHECK(eventually([&] {
     const json::Array now = slices();
-    return now.size() == 1 && json::write(now.front()).find("10.0.0.9") != std::string::npos;
+    return now.size() == 1 && json::write(now.front()).contains("10.0.0.9");
   }));
 }
 

@@ -21,7 +21,7 @@ struct EphemeralCluster : TestCluster {
         .get_string_path({"metadata", "uid"});
   }
   bool shows(const std::string& path, const std::string& text) {
-    return eventually([&] { return api.send("GET", path)->body().find(text) != std::string::npos; });
+    return eventually([&] { return api.send("GET", path)->body().contains(text); });
   }
 };
 

@@ -275,7 +275,7 @@ void Feed::erase(const json::Value& value) {
   const std::string uid = value.get_string_path({"metadata", "uid"});
   known_.erase(client::object_key(value.get_string_path({"metadata", "namespace"}),
                                   value.get_string_path({"metadata", "name"})));
-  collector_.erase(uid, resource_.group.find('.') != std::string::npos);
+  collector_.erase(uid, resource_.group.contains('.'));
   tell_change();
 }
 

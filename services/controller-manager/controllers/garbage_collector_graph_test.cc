@@ -18,7 +18,7 @@ GraphObject object(const std::string& uid, std::vector<std::string> owners = {},
   return o;
 }
 bool has(const std::vector<std::string>& list, const std::string& item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
+  return std::ranges::contains(list, item);
 }
 
 TEST_CASE("an object is deleted only when its last owner is gone") {
@@ -58,7 +58,7 @@ TEST_CASE("a change that affects neither owners nor deletion triggers no new ver
   owner.deleting = owner.foreground = true;
   graph.upsert(owner);
   graph.upsert(object("child", {"owner"}));
-  owner.resource_version.assign(1, '2');  // assigning "2" triggers a GCC 12 warning
+  owner.resource_version = "2";
   CHECK(graph.upsert(owner).empty());
   CHECK(graph.find("owner")->resource_version == "2");
   owner.owners.clear();

@@ -22,7 +22,7 @@ TEST_CASE("an unavailable APIService stops neither garbage collection nor the em
                    R"({"metadata":{"name":"v1.down.io"},"spec":{"group":"down.io","version":"v1",
                    "groupPriorityMinimum":1,"versionPriority":1,"service":{"namespace":"a","name":"b"}}})");
   const auto shows = [&](const std::string& path, const char* text) {
-    return eventually([&] { return cluster.api.send("GET", path)->body().find(text) != std::string::npos; });
+    return eventually([&] { return cluster.api.send("GET", path)->body().contains(text); });
   };
   REQUIRE(shows("/apis", "down.io"));
   const std::string ns = "/api/v1/namespaces/n";
@@ -45,8 +45,7 @@ TEST_CASE("a cluster-scoped object with a namespaced owner is not collected") {
                    map_of("r", owner("ConfigMap", "m", "1") + "," + owner("Node", "gone", "2")));
   cluster.run("garbage_collector");
   // The removal of the other owner shows that the collector has looked at the object.
-  CHECK(eventually(
-      [&] { return cluster.api.send("GET", role + "/r")->body().find("gone") == std::string::npos; }));
+  CHECK(eventually([&] { return !cluster.api.send("GET", role + "/r")->body().contains("gone"); }));
   cluster.api.json("GET", role + "/r", 200);
 }
 

@@ -37,7 +37,7 @@ json::Value job_pod_template(const Job& job) {
   json::Value& metadata = member(pod, "metadata", json::Value::object());
   json::Array& finalizers = member(metadata, "finalizers", json::Value::array()).as_array();
   const json::Value ours(kJobFinalizer);
-  if (std::find(finalizers.begin(), finalizers.end(), ours) == finalizers.end()) finalizers.push_back(ours);
+  if (!std::ranges::contains(finalizers, ours)) finalizers.push_back(ours);
   if (!is_indexed(job)) return pod;
   for (const char* list : {"initContainers", "containers"}) {
     json::Value* containers = pod.find_path({"spec", list});

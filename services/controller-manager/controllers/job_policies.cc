@@ -22,8 +22,7 @@ const JobPod::Exit* fitting_exit(const PodFailurePolicyRule& rule, const JobPod&
   const auto& wanted = *rule.onExitCodes;
   for (const JobPod::Exit& exit : pod.exits) {
     if (wanted.containerName && *wanted.containerName != exit.container) continue;
-    const bool listed =
-        std::find(wanted.values.begin(), wanted.values.end(), exit.code) != wanted.values.end();
+    const bool listed = std::ranges::contains(wanted.values, exit.code);
     if (listed == (wanted.operator_ == "In")) return &exit;
   }
   return nullptr;

@@ -226,8 +226,7 @@ TEST_CASE("a Job stores its success before it deletes its other pods") {
   REQUIRE(eventually([&] { return pods_of(cluster, "j").size() == 2; }));
   cluster.hold("/pods/j-1");
   end_pod(cluster, pods_of(cluster, "j").front(), "Succeeded");
-  CHECK(eventually(
-      [&] { return json::write(status_of(cluster, "j")).find("SuccessCriteriaMet") != std::string::npos; }));
+  CHECK(eventually([&] { return json::write(status_of(cluster, "j")).contains("SuccessCriteriaMet"); }));
   cluster.release();
 }
 

@@ -16,7 +16,7 @@ bool exists(TestCluster& cluster, const std::string& path) {
 }
 
 bool waits_for(TestCluster& cluster, const std::string& resource) {
-  return cluster.api.send("GET", kShop)->body().find(resource + ". has 1 resource") != std::string::npos;
+  return cluster.api.send("GET", kShop)->body().contains(resource + ". has 1 resource");
 }
 
 void remove_finalizers(TestCluster& cluster, const std::string& path) {

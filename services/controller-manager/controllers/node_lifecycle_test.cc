@@ -25,9 +25,9 @@ TEST_CASE("a node's late report is not overwritten") {
   std::string node;
   REQUIRE(eventually([&] {
     node = cluster.api.send("GET", "/api/v1/nodes/n")->body();
-    return node.find("NodeStatusUnknown") != std::string::npos;
+    return node.contains("NodeStatusUnknown");
   }));
-  CHECK(node.find(late) != std::string::npos);
+  CHECK(node.contains(late));
 }
 
 TEST_CASE("the running pods of a tainted node are evicted before the finished ones") {
@@ -94,7 +94,7 @@ TEST_CASE("a taint survives if it is added while the controller marks a silent n
   cluster.hold(node + "/status");
   cluster.run("node_lifecycle");
   const auto has = [&](const std::string& target, const char* text) {
-    return cluster.api.send("GET", target)->body().find(text) != std::string::npos;
+    return cluster.api.send("GET", target)->body().contains(text);
   };
   // When the controller's write is blocked, the controller has already planned the node's taints.
   REQUIRE(eventually([&] { return cluster.is_holding(); }));

@@ -19,9 +19,8 @@ bool satisfies(const VolumeView& volume, const ClaimView& claim) {
 bool fits(const ClaimView& claim, const VolumeView& volume) {
   // Only affinity by host name is checked here. Other kinds of affinity need the labels of the node. The
   // scheduler reserves such volumes itself.
-  const bool is_near =
-      !volume.has_affinity || claim.selected_node.empty() ||
-      std::find(volume.nodes.begin(), volume.nodes.end(), claim.selected_node) != volume.nodes.end();
+  const bool is_near = !volume.has_affinity || claim.selected_node.empty() ||
+                       std::ranges::contains(volume.nodes, claim.selected_node);
   return volume.claim.empty() && is_near && claim.selector.matches(volume.metadata.labels) &&
          satisfies(volume, claim);
 }

@@ -86,7 +86,7 @@ TEST_CASE("a ReplicaSet reports why its pods are refused, and recovers once they
     const auto* conditions = set.find_path({"status", "conditions"});
     return conditions == nullptr ? std::string() : conditions->as_array().front().get_string("message");
   };
-  CHECK(eventually([&] { return failure().find("late") != std::string::npos; }));
+  CHECK(eventually([&] { return failure().contains("late"); }));
   cluster.api.json("POST", "/api/v1/namespaces/default/serviceaccounts", 201,
                    R"({"metadata":{"name":"late"}})");
   CHECK(eventually([&] {

@@ -214,7 +214,7 @@ class ResourceQuotas {
             return other.plural == kind.plural && other.group == kind.group;
           });
       if (known || !kind.namespaced || !kind.has_verb("list")) continue;
-      if (std::find(seen.begin(), seen.end(), name) != seen.end()) continue;
+      if (std::ranges::contains(seen, name)) continue;
       seen.push_back(name);
       count_one(kind.info());
       COX_RETURN_IF_ERROR(write_first_usage(id, sum, quota));

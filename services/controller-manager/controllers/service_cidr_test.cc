@@ -9,9 +9,7 @@ TEST_CASE("a deleted ServiceCIDR stays until its last Service is gone") {
   const std::string cidrs = "/apis/networking.k8s.io/v1/servicecidrs",
                     services = "/api/v1/namespaces/default/services";
   const auto shows = [&](const std::string& name, const char* text) {
-    return eventually([&] {
-      return json::write(cluster.api.json("GET", cidrs + name, 200)).find(text) != std::string::npos;
-    });
+    return eventually([&] { return json::write(cluster.api.json("GET", cidrs + name, 200)).contains(text); });
   };
   cluster.api.json("POST", cidrs, 201, R"({"metadata":{"name":"used"},"spec":{"cidrs":["10.7.0.0/24"]}})");
   cluster.api.json("POST", cidrs, 201, R"({"metadata":{"name":"v6"},"spec":{"cidrs":["fd00::/112"]}})");

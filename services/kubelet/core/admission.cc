@@ -34,7 +34,7 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
         (type == "MemoryPressure" || type == "DiskPressure" || type == "PIDPressure"))
       conditions.push_back(type);
   }
-  const bool disk = std::find(conditions.begin(), conditions.end(), "DiskPressure") != conditions.end();
+  const bool disk = std::ranges::contains(conditions, "DiskPressure");
   if (conditions.empty() || (disk ? is_exempt_from_disk_pressure(pod) : is_critical(pod)))
     return std::nullopt;
   if (conditions == std::vector<std::string>{"MemoryPressure"}) {
@@ -67,7 +67,7 @@ std::optional<Rejection> wrong_system(const v1::Pod& pod, const v1::Node& node) 
 
 // Whether this is an extended resource, such as "example.com/gpu".
 bool is_extended(const std::string& resource) {
-  return resource.find('/') != std::string::npos && resource.find("kubernetes.io/") == std::string::npos;
+  return resource.contains('/') && !resource.contains("kubernetes.io/");
 }
 
 std::int64_t amount_of(const api::Resources& resources, const std::string& extended) {

@@ -136,8 +136,7 @@ TEST_CASE("a host port is refused if a daemon uses it, and causes a warning if a
 
   const auto service = std::make_shared<const v1::Service>(parsed<v1::Service>(
       R"({"spec":{"ports":[{"port":80,"nodePort":30080,"protocol":"TCP"},{"port":81}]}})"));
-  CHECK(lost_host_port(with_port(R"("hostPort":30080)"), {service}).find("30080 is the node port") !=
-        std::string::npos);
+  CHECK(lost_host_port(with_port(R"("hostPort":30080)"), {service}).contains("30080 is the node port"));
   CHECK(lost_host_port(with_port(R"("hostPort":30080,"protocol":"UDP")"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("hostPort":80)"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("protocol":"TCP")"), {service}).empty());
@@ -153,7 +152,7 @@ TEST_CASE("a pod cannot make its node ask for thousands of tokens") {
   sources.resize(32, sources.front());
   CHECK(refusal(pod).empty());
   pod.spec.volumes.push_back(pod.spec.volumes.front());
-  CHECK(refusal(pod).find("it has 64 serviceAccountToken sources") != std::string::npos);
+  CHECK(refusal(pod).contains("it has 64 serviceAccountToken sources"));
 }
 
 TEST_CASE("a pod cannot make its node read thousands of Secrets") {
@@ -161,7 +160,7 @@ TEST_CASE("a pod cannot make its node read thousands of Secrets") {
   for (int i = 0; i < 2'000; ++i) pod.spec.imagePullSecrets.emplace_back().name = "s" + std::to_string(i / 2);
   CHECK(refusal(pod).empty());
   pod.spec.imagePullSecrets.emplace_back().name = "another";
-  CHECK(refusal(pod).find("it has 1001 ConfigMaps and Secrets") != std::string::npos);
+  CHECK(refusal(pod).contains("it has 1001 ConfigMaps and Secrets"));
 }
 
 TEST_CASE("pods may set only sysctls that cannot harm other pods") {

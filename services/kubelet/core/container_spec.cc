@@ -120,7 +120,7 @@ const v1::SeccompProfile* seccomp_of(const v1::Pod& pod, const v1::Container& co
 bool names_unconfined(std::string profile) {
   const auto separates = [](unsigned char c) { return !std::isalnum(c) && c != '-' && c != '_' && c != '.'; };
   std::replace_if(profile.begin(), profile.end(), separates, ' ');
-  return (" " + profile + " ").find(" unconfined ") != std::string::npos;
+  return (" " + profile + " ").contains(" unconfined ");
 }
 
 // Sets the container's kernel security profiles.

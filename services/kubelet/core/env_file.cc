@@ -32,7 +32,7 @@ Result<std::string_view> find_in_env_file(std::string_view text, std::string_vie
       const std::size_t end = rest.find('\'', 1);
       if (!rest.starts_with('\'') || end == std::string_view::npos) return malformed();
       value = take(end + 1).substr(1, end - 1);
-      if (!is_at_line_end() || value.find('\0') != std::string_view::npos) return malformed();
+      if (!is_at_line_end() || value.contains('\0')) return malformed();
     }
     if (name == key) return value;
   }

@@ -48,18 +48,18 @@ TEST_CASE("env: variables that expand each other do not fill the memory") {
     const std::string before = "$(V" + std::to_string(i - 1) + ")";
     add(container, "V" + std::to_string(i), before + before);
   }
-  CHECK(make_environment(pod, container, {}, {}).error().message.find("128 KiB") != std::string::npos);
+  CHECK(make_environment(pod, container, {}, {}).error().message.contains("128 KiB"));
 
   v1::Container wide;
   add(wide, "A", std::string(100'000, 'x'));
   for (int i = 0; i < 1000; ++i) add(wide, "V" + std::to_string(i), "$(A)");
-  CHECK(make_environment(pod, wide, {}, {}).error().message.find("2 MiB") != std::string::npos);
+  CHECK(make_environment(pod, wide, {}, {}).error().message.contains("2 MiB"));
 
   v1::Container words;
   words.args.assign(1000, "$(A)");
   ContainerRequest request{pod, words};
   request.environment = {{"A", std::string(100'000, 'x')}};
-  CHECK(container_spec(request).error().message.find("256 KiB") != std::string::npos);
+  CHECK(container_spec(request).error().message.contains("256 KiB"));
 }
 
 TEST_CASE("env: the copying is limited when a container names one object many times") {
@@ -86,7 +86,7 @@ TEST_CASE("env: the copying is limited when a container names one object many ti
     reads = 0;
     const auto made = make_environment(pod, *container, {}, objects);
     REQUIRE_FALSE(made.ok());
-    CHECK(made.error().message.find("16 MiB") != std::string::npos);
+    CHECK(made.error().message.contains("16 MiB"));
     CHECK(reads < 20);
   }
 }
@@ -103,7 +103,7 @@ TEST_CASE("env: the variables of Services count towards the limit") {
   objects.services = [&] { return std::vector<std::shared_ptr<const v1::Service>>{service}; };
   const auto made = make_environment(pod, {}, {}, objects);
   REQUIRE_FALSE(made.ok());
-  CHECK(made.error().message.find("enableServiceLinks") != std::string::npos);
+  CHECK(made.error().message.contains("enableServiceLinks"));
 }
 
 // The runtime keeps these settings in memory for each container.
@@ -118,7 +118,7 @@ TEST_CASE("env: all containers of a pod share one limit for commands, arguments 
   CHECK(program_size(*first).bytes == 100'001 + 100'003 + bytes_of_empty_container());
   CHECK(program_size(*first).listed == 100'001);
   request.other_programs.bytes = kMostProgramBytes - 200'000;
-  CHECK(container_spec(request).error().message.find("of the pod's containers") != std::string::npos);
+  CHECK(container_spec(request).error().message.contains("of the pod's containers"));
   container.args.clear();
   CHECK(container_spec(request).ok());
   request.other_programs.bytes = kMostProgramBytes;  // the environment alone counts, too
@@ -140,7 +140,7 @@ TEST_CASE("env: all other container settings count towards the same limit") {
     if (add) add(request);
     for (int i = 0; i < 100; ++i) {
       const auto made = container_spec(request);
-      if (!made.ok()) return i > 0 && made.error().message.find("2 MiB together") != std::string::npos;
+      if (!made.ok()) return i > 0 && made.error().message.contains("2 MiB together");
       request.other_programs.add(program_size(*made));
     }
     return false;
@@ -195,7 +195,7 @@ TEST_CASE("env: commands and arguments count as a runtime lists them in JSON") {
   container.args = {std::string(100'000, 'x')};
   ContainerRequest request{pod, container};
   request.other_programs.listed = 200'000;
-  CHECK(container_spec(request).error().message.find("put long texts into a ConfigMap") != std::string::npos);
+  CHECK(container_spec(request).error().message.contains("put long texts into a ConfigMap"));
 }
 
 TEST_CASE("env: the labels of the downward API are quoted") {

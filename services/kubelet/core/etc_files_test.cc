@@ -18,7 +18,7 @@ v1::Pod pod_from(const std::string& spec) {
   return pod;
 }
 
-bool has(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
+bool has(const std::string& text, const std::string& part) { return text.contains(part); }
 
 }  // namespace
 

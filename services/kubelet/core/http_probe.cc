@@ -29,7 +29,7 @@ bool is_host(const std::string& host) {
 
 bool is_header_name(const std::string& name) {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
-    return is_alphanumeric(c) || std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
+    return is_alphanumeric(c) || std::string_view("!#$%&'*+-.^_`|~").contains(c);
   });
 }
 
@@ -65,8 +65,7 @@ std::string target_of(std::string_view path) {
   std::string out;
   if (path.empty() || path[0] != '/') out = "/";
   for (const char c : path) {
-    const bool plain =
-        is_alphanumeric(c) || std::string_view("-._~:/?[]@!$&'()*+,;=%").find(c) != std::string_view::npos;
+    const bool plain = is_alphanumeric(c) || std::string_view("-._~:/?[]@!$&'()*+,;=%").contains(c);
     out += plain ? std::string(1, c) : url_encode({&c, 1});
   }
   return out;

@@ -138,7 +138,7 @@ TEST_CASE("a pod with more containers or volumes than a node allows fails at onc
   SECTION("containers") {
     for (std::size_t i = 0; i <= kMostContainers; ++i)
       w.pod.spec.containers.emplace_back().name = "c" + std::to_string(i);
-    CHECK(refusal(w.pod).find("it has 101 containers") != std::string::npos);
+    CHECK(refusal(w.pod).contains("it has 101 containers"));
   }
   SECTION("volumes") { w.pod.spec.volumes.resize(kMostVolumes + 1); }
   SECTION("mounts") { w.pod.spec.containers.emplace_back().volumeMounts.resize(kMostVolumeMounts + 1); }
@@ -146,13 +146,13 @@ TEST_CASE("a pod with more containers or volumes than a node allows fails at onc
     v1::VolumeMount deep;
     for (int level = 0; level < 1'900; ++level) deep.mountPath += "/a";
     w.pod.spec.containers.emplace_back().volumeMounts.assign(6, deep);
-    CHECK(refusal(w.pod).find("11400 folders") != std::string::npos);
+    CHECK(refusal(w.pod).contains("11400 folders"));
   }
   SECTION("deep paths of termination messages") {
     v1::Container deep;
     for (int level = 0; level < 1'900; ++level) deep.terminationMessagePath += "/a";
     w.pod.spec.containers.insert(w.pod.spec.containers.end(), 6, deep);
-    CHECK(refusal(w.pod).find("folders") != std::string::npos);
+    CHECK(refusal(w.pod).contains("folders"));
   }
   SECTION("subPath mounts") {
     v1::VolumeMount plain, expanded;
@@ -160,7 +160,7 @@ TEST_CASE("a pod with more containers or volumes than a node allows fails at onc
     expanded.subPathExpr = "$(A)";
     w.pod.spec.initContainers.emplace_back().volumeMounts.assign(kMostSubPaths / 2, plain);
     w.pod.spec.containers.emplace_back().volumeMounts.assign(kMostSubPaths / 2 + 1, expanded);
-    CHECK(refusal(w.pod).find("501 volume mounts with a subPath") != std::string::npos);
+    CHECK(refusal(w.pod).contains("501 volume mounts with a subPath"));
   }
   w.settle();
   CHECK(w.started == 0);
@@ -182,7 +182,7 @@ TEST_CASE("a container's status shows its resources and mounts") {
         R"("resources":{"limits":{"memory":"1Gi"},"requests":{"cpu":"100m"}})", R"("resources":{})",
         R"({"name":"v","mountPath":"/v","readOnly":true,"recursiveReadOnly":"Disabled"})",
         R"({"name":"w","mountPath":"/w"})"})
-    CHECK(shown.find(part) != std::string::npos);
+    CHECK(shown.contains(part));
 }
 
 TEST_CASE("crashes: the back-off is 0, then 10 s doubling to 5 min, and resets after 10 min of running") {

@@ -291,7 +291,7 @@ TEST_CASE("pods reach the outside even if the kernel does not support connection
   for (const auto& command : rules) {
     const std::string text = netfilter::to_string(command);
     INFO(text);
-    masquerades = masquerades || text.find("masquerade") != std::string::npos;
+    masquerades = masquerades || text.contains("masquerade");
     const auto* set = std::get_if<netfilter::AddSet>(&command);
     CHECK((!set || set->name == "host_ports" || set->name == "published"));
   }

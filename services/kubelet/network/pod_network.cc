@@ -17,7 +17,7 @@ constexpr int kAcceptEvery = 12;
 
 std::unique_ptr<PodPorts> open_ports(const std::string& resolv_conf) {
   // If the node is itself a container, Docker's DNS server may be its only resolver, so pods must reach it.
-  auto opened = PodPorts::open(kBridge, resolv_conf.find("127.0.0.11") != std::string::npos);
+  auto opened = PodPorts::open(kBridge, resolv_conf.contains("127.0.0.11"));
   if (opened.ok()) return *std::move(opened);
   log_error(
       "pods can take the addresses of other pods and read what is sent to them: use a kernel that has "

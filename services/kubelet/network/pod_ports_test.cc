@@ -66,7 +66,7 @@ TEST_CASE("a pod sends with its own addresses only") {
     REQUIRE(shell("ip link del veth1 && bash -c 'echo secret >/dev/udp/10.244.0.5/9'"));
     CHECK(reaches(::getpid(), thief.process(), "10.244.0.6"));
     for (std::string packet(100, '\0'); ::recv(sniffer, packet.data(), packet.size(), MSG_DONTWAIT) > 0;)
-      CHECK(packet.find("secret") == std::string::npos);
+      CHECK(!packet.contains("secret"));
     ::close(sniffer);
   }
   SECTION("it inherits no conntrack entries from the previous pod with its address") {

@@ -213,7 +213,7 @@ Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
   const std::optional<std::string> handler = pod_api_.objects().runtime_handler(name);
   if (!handler) return make_error(ErrorCode::kNotFound, "RuntimeClass \"" + name + "\" not found");
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> known, runtime_.handlers());
-  if (std::find(known.begin(), known.end(), *handler) != known.end()) return *handler;
+  if (std::ranges::contains(known, *handler)) return *handler;
   return make_error(
       ErrorCode::kInvalidArgument,
       "the container runtime of this node has no handler \"" + *handler + "\" (RuntimeClass \"" + name +
@@ -305,7 +305,7 @@ Result<std::map<std::string, std::string>> PodActions::mount_images(PodEntry& en
 // Reads a Localhost seccomp profile, which the node's administrator provides.
 Result<std::string> PodActions::seccomp_profile(const std::string& file) const {
   const std::vector<std::string> parts = split(file, '/');
-  if (file.empty() || std::find(parts.begin(), parts.end(), "..") != parts.end())
+  if (file.empty() || std::ranges::contains(parts, ".."))
     return make_error(ErrorCode::kInvalidArgument,
                       "\"" + file + "\" cannot be the file of a seccomp profile");
   COX_ASSIGN_OR_RETURN(std::string text,

@@ -123,7 +123,7 @@ TEST_CASE("evictions: a pod is measured and stopped while its worker is blocked"
                            container("hangs", kStubborn) + "]}"));
   const auto is_killed = [&] {
     const std::vector<std::string> calls = runtime.calls();
-    return std::find(calls.begin(), calls.end(), "signal writer SIGKILL") != calls.end();
+    return std::ranges::contains(calls, "signal writer SIGKILL");
   };
   CHECK(node.eventually(is_killed, 500));
   runtime.release();

@@ -108,7 +108,7 @@ void add_if_deleted(const std::string& path, dev_t device, std::set<std::pair<de
 // `info` is /proc/ID/fdinfo/NUMBER of a socket.
 bool has_unread_descriptors(const std::string& info) {
   const std::string text = read_file_at_once(info, 256).value_or("");
-  return text.find("\nscm_fds: ") != std::string::npos && text.find("\nscm_fds: 0") == std::string::npos;
+  return text.contains("\nscm_fds: ") && !text.contains("\nscm_fds: 0");
 }
 
 // A descriptor in transit in a socket keeps its file open. Ordinary programs receive descriptors at once, so
@@ -144,8 +144,8 @@ std::string with_hidden_group(const std::string& groups, const std::string& id, 
   std::string found = "/";
   for (const char* suffix : {"", ".slice"}) {
     for_each_entry(memory.root + "/" + std::string(kPodsGroup) + suffix, {}, [&](const std::string& folder) {
-      const bool is_monitor = folder.find("crio-conmon-") != std::string::npos;
-      if (folder.find(id) != std::string::npos && !is_monitor) found = folder.substr(memory.root.size());
+      const bool is_monitor = folder.contains("crio-conmon-");
+      if (folder.contains(id) && !is_monitor) found = folder.substr(memory.root.size());
     });
   }
   std::vector<std::string> lines = split(groups, '\n');

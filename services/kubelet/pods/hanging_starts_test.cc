@@ -59,7 +59,7 @@ TEST_CASE("hostile pods: a start that hangs is ended when its pod is gone") {
   node.manager->pod_gone("uid-1");
   CHECK(node.eventually([&] {
     const std::vector<std::string> calls = node.runtime.calls();
-    return std::find(calls.begin(), calls.end(), "signal c SIGKILL") != calls.end();
+    return std::ranges::contains(calls, "signal c SIGKILL");
   }));
 }
 
@@ -121,7 +121,7 @@ TEST_CASE("hostile pods: new pods wait while the node is still busy with deleted
   if (in_pull) REQUIRE(node.eventually([&] { return node.volumes->pods_on_disk().empty(); }));
 
   add("hostile", "next");
-  const auto waits = [&] { return node.cluster.all_events().find("WaitingForCleanup") != std::string::npos; };
+  const auto waits = [&] { return node.cluster.all_events().contains("WaitingForCleanup"); };
   REQUIRE(node.eventually([&] { return waits() || hangs.state->begun > kGone; }));
   REQUIRE(hangs.state->begun == kGone);
   add("other", "victim");

@@ -70,7 +70,7 @@ class HookListener {
       if (caller < 0) continue;
       std::string text;
       char buffer[1024];
-      while (text.find("\r\n\r\n") == std::string::npos) {
+      while (!text.contains("\r\n\r\n")) {
         const ssize_t n = ::recv(caller, buffer, sizeof buffer, 0);
         if (n <= 0) break;
         text.append(buffer, static_cast<std::size_t>(n));

@@ -46,8 +46,8 @@ TEST_CASE("hostile pods: the settings of a sandbox have a limit") {
   Node node;
   node.run(pod_from(R"({"securityContext":{"sysctls":[{"name":"kernel.shm_rmid_forced","value":")" +
                     std::string(500'000, '<') + R"("}]},"containers":[)" + container("c", kServe) + "]}"));
-  REQUIRE(node.eventually(
-      [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
+  REQUIRE(
+      node.eventually([&] { return node.ready() || node.cluster.all_events().contains("2 MiB together"); }));
   CHECK(node.runtime.id_of("sandbox").empty());
 }
 
@@ -56,8 +56,8 @@ TEST_CASE("hostile pods: the variables and labels of an image count for each of 
   auto& settings = GENERATE(true, false) ? node.runtime.image_env : node.runtime.image_labels;
   settings.push_back("A=" + std::string(200'000, '<'));
   node.run(pod_from(R"({"containers":[)" + container("a", kServe) + "," + container("b", kServe) + "]}"));
-  REQUIRE(node.eventually(
-      [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
+  REQUIRE(
+      node.eventually([&] { return node.ready() || node.cluster.all_events().contains("2 MiB together"); }));
   CHECK(node.runtime.id_of("a").empty() != node.runtime.id_of("b").empty());
 }
 
@@ -75,8 +75,7 @@ TEST_CASE("hostile pods: a container that exceeds a limit of the runtime is not 
   Node node;
   node.runtime.refuses_containers = true;
   node.run(pod_from(simple()));
-  REQUIRE(node.eventually(
-      [&] { return node.cluster.all_events().find("the container is refused") != std::string::npos; }));
+  REQUIRE(node.eventually([&] { return node.cluster.all_events().contains("the container is refused"); }));
   CHECK(node.runtime.id_of("c").empty());
 }
 

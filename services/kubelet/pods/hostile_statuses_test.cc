@@ -63,7 +63,7 @@ TEST_CASE("hostile pods: no container starts at an address that the API still sh
     return !seen.ok() || seen->ip.empty();
   }));
   node.manager->set_pod(next);
-  const auto waits = [&] { return node.cluster.all_events().find("WaitingForAddress") != std::string::npos; };
+  const auto waits = [&] { return node.cluster.all_events().contains("WaitingForAddress"); };
   REQUIRE(node.eventually([&] { return waits() || node.running("next") > 0; }));
   node.settle();
   REQUIRE(node.running("next") == 0);
@@ -166,5 +166,5 @@ TEST_CASE("hostile pods: a status is shortened if it would make the Pod object t
   REQUIRE(shown.containerStatuses.size() == (row.lists_containers ? row.containers : 0));
   if (row.lists_containers) CHECK(shown.containerStatuses[0].state.waiting->reason == "InvalidImageName");
   CHECK(cluster.largest < 3u << 20);
-  CHECK(cluster.all_events().find("StatusShortened") != std::string::npos);
+  CHECK(cluster.all_events().contains("StatusShortened"));
 }

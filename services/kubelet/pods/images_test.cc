@@ -104,7 +104,7 @@ TEST_CASE("images: only the back-off of the latest image of a container is remem
     node.run(pod_from(R"({"containers":[{"name":"c","image":")" + image + R"("}]})"));
     REQUIRE(node.eventually([&] {
       const auto waiting = node.status().state.waiting;
-      return waiting && waiting->message.find(image) != std::string::npos;
+      return waiting && waiting->message.contains(image);
     }));
     CHECK(pulls.begun == ++count);
   }

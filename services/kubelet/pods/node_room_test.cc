@@ -126,7 +126,7 @@ TEST_CASE("a pod for which the node has no room is never started, and fails") {
   CHECK(status.message ==
         "Pod was rejected: Node didn't have enough resource: pods, requested: 1, used: 1, capacity: 1");
   CHECK(status.containerStatuses.empty());  // kubectl would show a container's reason instead
-  CHECK(node.cluster.all_events().find("second OutOfpods: Node didn't have enough") != std::string::npos);
+  CHECK(node.cluster.all_events().contains("second OutOfpods: Node didn't have enough"));
   CHECK(node.runtime.list()->size() == 2);  // the first pod's sandbox and container
 
   node.remove("first");
@@ -147,7 +147,7 @@ TEST_CASE("a pod cannot take the port of a daemon, and is warned when a Service 
   CHECK(node.becomes("thief", "NodePorts"));
   node.make("late", 2, "[]", 30080);
   CHECK(node.becomes("late", "Running"));
-  CHECK(node.cluster.all_events().find("late HostPortTaken: host port 30080") != std::string::npos);
+  CHECK(node.cluster.all_events().contains("late HostPortTaken: host port 30080"));
 }
 
 TEST_CASE("a pod whose emptyDir outgrows its sizeLimit is evicted, and the disk gets its space back") {
@@ -167,7 +167,7 @@ TEST_CASE("a pod whose emptyDir outgrows its sizeLimit is evicted, and the disk 
   REQUIRE(node.becomes("greedy", "Evicted"));
   const std::string message = R"(Usage of EmptyDir volume "cache" exceeds the limit "1Mi". )";
   CHECK(node.cluster.status("greedy").message == message);
-  CHECK(node.cluster.all_events().find("greedy Evicted: " + message) != std::string::npos);
+  CHECK(node.cluster.all_events().contains("greedy Evicted: " + message));
   CHECK(
       node.eventually([&] { return !std::filesystem::exists(node.volumes->volume_dir("greedy", "cache")); }));
   CHECK(node.becomes("modest", "Running"));

@@ -46,7 +46,7 @@ TEST_CASE("images: absent, never, invalid, and one that appears in the registry"
   pod->spec.containers[0].image = "late:1";
   node.run(pod);
   REQUIRE(node.eventually([&] { return node.waiting() == "ErrImagePull"; }));
-  CHECK(node.status().state.waiting->message.find("manifest unknown") != std::string::npos);
+  CHECK(node.status().state.waiting->message.contains("manifest unknown"));
   node.clock.advance_ms(5'000);
   REQUIRE(node.eventually([&] { return node.waiting() == "ImagePullBackOff"; }));
   CHECK(node.runtime.calls("pull").size() == 1);
@@ -83,8 +83,7 @@ TEST_CASE("a repeated pull secret is read once per pull, and pull secrets have a
     node.run(pod);
     REQUIRE(node.eventually([&] { return node.waiting() == "ErrImagePull"; }));
     CHECK(node.cluster.secret_reads == 3);
-    CHECK(node.cluster.all_events().find("The imagePullSecret \"d\" and all later ones") !=
-          std::string::npos);
+    CHECK(node.cluster.all_events().contains("The imagePullSecret \"d\" and all later ones"));
   }
 }
 

@@ -25,12 +25,12 @@ TEST_CASE("a pod recovers from an externally removed container, an OOM kill and 
                           1000));
   CHECK(node.running("c") == 1);
   const std::string sandbox = node.runtime.id_of("sandbox");
-  CHECK(node.cluster.all_events().find("SandboxChanged") == std::string::npos);
+  CHECK(!node.cluster.all_events().contains("SandboxChanged"));
   node.runtime.end_container(sandbox, 137);
   REQUIRE(node.eventually(
       [&] { return node.ready() && node.runtime.id_of("sandbox") != sandbox && node.running("c") == 1; },
       1000));
-  CHECK(node.cluster.all_events().find("SandboxChanged: Pod sandbox changed") != std::string::npos);
+  CHECK(node.cluster.all_events().contains("SandboxChanged: Pod sandbox changed"));
 }
 
 TEST_CASE("RestartAllContainers replaces each container once") {
@@ -129,11 +129,10 @@ TEST_CASE("a kubelet that has not read its Node yet reports no failure of the po
   node.run(pod);
   REQUIRE(node.eventually([&] { return node.waiting() == "ContainerCreating"; }));
   node.settle();
-  CHECK(node.cluster.all_events().find("FailedCreatePodSandBox") == std::string::npos);
+  CHECK(!node.cluster.all_events().contains("FailedCreatePodSandBox"));
   SECTION("the Node has no podCIDR") {
     node.manager->set_network_ready(false, "no podCIDR");
-    CHECK(node.eventually(
-        [&] { return node.cluster.all_events().find("not ready: no podCIDR") != std::string::npos; }));
+    CHECK(node.eventually([&] { return node.cluster.all_events().contains("not ready: no podCIDR"); }));
     CHECK(node.manager->runtime_ok());
   }
   SECTION("the Node has one") {}

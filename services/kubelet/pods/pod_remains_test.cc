@@ -73,8 +73,7 @@ TEST_CASE("a finished pod loses its containers above the size limit, and keeps i
     CHECK(node.cluster.status("uid-1").phase == "Failed");
     REQUIRE(node.status().state.terminated);
     CHECK(node.status().state.terminated->exitCode == 3);
-    CHECK(node.manager->log_container("default", "web", "c", false).error().message.find("were removed") !=
-          std::string::npos);
+    CHECK(node.manager->log_container("default", "web", "c", false).error().message.contains("were removed"));
     node.manager.reset();
     node.boot();
   }

@@ -42,7 +42,7 @@ TEST_CASE("every kind of postStart hook must finish before the container is read
     if (kind == "tcpSocket") CHECK(listener.was_called());
     if (kind == "sleep") CHECK(std::chrono::steady_clock::now() - began >= std::chrono::seconds(1));
     CHECK(node.runtime.calls("signal").empty());
-    CHECK(node.cluster.all_events().find("FailedPostStartHook") == std::string::npos);
+    CHECK(!node.cluster.all_events().contains("FailedPostStartHook"));
   }
 }
 
@@ -63,7 +63,7 @@ TEST_CASE("a postStart hook that gets no answer stops the container, which is ne
     REQUIRE(node.eventually([&] { return node.status().restartCount == 1; }));
     CHECK(node.runtime.calls("signal").at(0) == "c SIGTERM");
     CHECK(node.runtime.calls("signal").at(1) == "c SIGKILL");
-    CHECK(node.cluster.all_events().find("FailedPostStartHook") != std::string::npos);
+    CHECK(node.cluster.all_events().contains("FailedPostStartHook"));
     node.settle();
     CHECK_FALSE(node.cluster.was_ready("uid-1"));
   }

@@ -86,7 +86,7 @@ TEST_CASE("every kind of preStop hook runs before SIGTERM") {
     REQUIRE(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }));
     CHECK(ran_before == std::vector<bool>{true});
     CHECK(node.runtime.calls("signal") == std::vector<std::string>{"c SIGTERM"});
-    CHECK(node.cluster.all_events().find("FailedPreStopHook") == std::string::npos);
+    CHECK(!node.cluster.all_events().contains("FailedPreStopHook"));
   }
 }
 

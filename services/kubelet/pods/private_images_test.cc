@@ -111,7 +111,7 @@ TEST_CASE("private images: events do not reveal whether a restricted image is pr
   const auto pod = node.new_pod(kPrivateImage, "large", "Never");
   pod->spec.imagePullSecrets.emplace_back().name = "wrong";
   CHECK(node.outcome(pod) == "ErrImageNeverPull");
-  CHECK(node.cluster.all_events().find("FailedToRetrieveImagePullSecret") == std::string::npos);
+  CHECK(!node.cluster.all_events().contains("FailedToRetrieveImagePullSecret"));
 }
 
 TEST_CASE("private images: a name stays restricted when its image gets a public name in another repository") {

@@ -198,7 +198,7 @@ TEST_CASE("prober: the size of a command is limited") {
     return run_probe_action(runtime, "absent", {}, probe, "", {}).message;
   };
   CHECK(message(32'000) == "No such container: absent");
-  CHECK(message(33'000).find("more than 32 KiB") != std::string::npos);
+  CHECK(message(33'000).contains("more than 32 KiB"));
   probe.exec->command.assign(1'000, "");
   CHECK_THAT(run_probe_action(runtime, "absent", {}, probe, "", {}).message,
              Catch::Contains("hundreds of arguments"));
@@ -245,7 +245,7 @@ TEST_CASE("prober: a costly answer is cut off, and delays only its own pod, also
   Prober prober(
       runtime, [](const auto&...) {},
       [&](const auto&, const auto&, const auto&, const std::string& message) {
-        cut_off = message.find("CPU time") != std::string::npos;
+        cut_off = message.contains("CPU time");
       });
   const auto wait_until = [](const auto& holds) {
     for (int i = 0; i < 6'000 && !holds(); ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));

@@ -38,7 +38,7 @@ TEST_CASE("a pod that asks for an unsupported feature does not start") {
     why = "the pod has `spec.resourceClaims`";
   }
   node.run(pod);
-  CHECK(node.eventually([&] { return node.cluster.all_events().find(why) != std::string::npos; }));
+  CHECK(node.eventually([&] { return node.cluster.all_events().contains(why); }));
   CHECK(node.runtime.calls("start").empty());
 }
 
@@ -51,9 +51,8 @@ TEST_CASE("a container does not start without an optional object that could not 
   Node node;
   node.cluster.refuses = true;
   node.run(pod_from(R"({"containers":[{"name":"c",)" + std::string(kServe) + "," + uses + "}"));
-  REQUIRE(node.eventually([&] {
-    return node.ready() || node.cluster.all_events().find("could not be read") != std::string::npos;
-  }));
+  REQUIRE(node.eventually(
+      [&] { return node.ready() || node.cluster.all_events().contains("could not be read"); }));
   REQUIRE_FALSE(node.ready());
   node.cluster.refuses = false;
   node.manager->references_changed("default");

@@ -43,7 +43,7 @@ std::vector<std::string> record_lines(const std::string& path) {
 }
 
 bool has_line(const std::vector<std::string>& lines, const std::string& line) {
-  return std::find(lines.begin(), lines.end(), line) != lines.end();
+  return std::ranges::contains(lines, line);
 }
 
 Result<void> make_closed_folder(const std::string& path) {
@@ -63,7 +63,7 @@ bool PullRecords::Pull::may_have_brought(const ImageInfo& image) const {
   bool has_digest = false, has_tag = false, has_other_tag = false;
   for (const std::string& name : image.names) {
     if (api::image_repository(name) != repository) continue;
-    if (name.find('@') != std::string::npos)
+    if (name.contains('@'))
       has_digest = true;
     else if (!tagged_name.empty() && api::same_image_name(name, tagged_name))
       has_tag = true;
@@ -126,7 +126,7 @@ bool PullRecords::allows(const std::string& reference, const ImageInfo& image,
 
 Result<PullRecords::Ticket> PullRecords::begin(const std::string& reference,
                                                const std::vector<std::string>& ids_before) {
-  const bool by_digest = reference.find('@') != std::string::npos;
+  const bool by_digest = reference.contains('@');
   const Pull pull{api::image_repository(reference), by_digest ? "" : reference, ids_before};
   Ticket ticket = 0;
   {

@@ -27,19 +27,18 @@ TEST_CASE("the containers of a pod have the handler of its RuntimeClass") {
     pod->spec.runtimeClassName = "odd";
     node.run(pod);
     CHECK(node.eventually([&] {
-      return node.cluster.all_events().find(
-                 "FailedCreatePodSandBox: Failed to create pod sandbox: the container runtime of this node "
-                 "has "
-                 "no handler \"kata\" (RuntimeClass \"odd\"), only runc, sandboxed") != std::string::npos;
+      return node.cluster.all_events().contains(
+          "FailedCreatePodSandBox: Failed to create pod sandbox: the container runtime of this node "
+          "has "
+          "no handler \"kata\" (RuntimeClass \"odd\"), only runc, sandboxed");
     }));
     CHECK(node.runtime.calls("create").empty());
   }
   SECTION("the class is gone") {
     pod->spec.runtimeClassName = "none";
     node.run(pod);
-    CHECK(node.eventually([&] {
-      return node.cluster.all_events().find("RuntimeClass \"none\" not found") != std::string::npos;
-    }));
+    CHECK(node.eventually(
+        [&] { return node.cluster.all_events().contains("RuntimeClass \"none\" not found"); }));
     CHECK(node.runtime.calls("create").empty());
   }
 }

@@ -196,7 +196,7 @@ Result<std::string> FakeRuntime::create(const ContainerSpec& spec) {
   const std::string image = image_name(images_, spec.image);
   if (images_.count(image) == 0) return make_error(ErrorCode::kNotFound, "No such image: " + spec.image);
   const std::string& handler = spec.runtime_handler;
-  if (!handler.empty() && std::find(kHandlers.begin(), kHandlers.end(), handler) == kHandlers.end())
+  if (!handler.empty() && !std::ranges::contains(kHandlers, handler))
     return make_error(ErrorCode::kInvalidArgument, "No such handler: " + handler);
   Container made;
   made.spec = spec;

@@ -242,7 +242,7 @@ class RuntimeContract {
     REQUIRE(id.ok());
     const auto started = runtime_.start(*id);
     REQUIRE_FALSE(started.ok());
-    CHECK(started.error().message.find("executable file not found") != std::string::npos);
+    CHECK(started.error().message.contains("executable file not found"));
     const auto seen = runtime_.inspect(*id);
     REQUIRE(seen.ok());
     CHECK(seen->state == RunState::kExited);  // a "created" container would be started again and again

@@ -135,7 +135,7 @@ TEST_CASE("server: only the api-server's certificate is authorized") {
       const http::ClientResponse answer = client->send(get(path)).value();
       CAPTURE(path, answer.body);
       CHECK((answer.status == 403) == (row.status == 403));
-      CHECK((answer.body.find("db") != std::string::npos && row.status == 403) == false);
+      CHECK((answer.body.contains("db") && row.status == 403) == false);
     }
   }
 }
@@ -208,12 +208,12 @@ TEST_CASE("server: a client uses the streams of a command") {
   REQUIRE(cat.tunnel->write(sent).value() == sent.size());
   const std::string echoed = read_all(*cat.tunnel);
   CHECK(echoed.starts_with("\x82\x06\x01hello"));
-  CHECK(echoed.find(R"("status":"Success")") != std::string::npos);
+  CHECK(echoed.contains(R"("status":"Success")"));
 
   const http::TunnelAnswer failing =
       open("/exec/default/db/c?command=sh&command=-c&command=exit%205&output=1");
   REQUIRE(failing.tunnel != nullptr);
-  CHECK(read_all(*failing.tunnel).find(R"({"reason":"ExitCode","message":"5"})") != std::string::npos);
+  CHECK(read_all(*failing.tunnel).contains(R"({"reason":"ExitCode","message":"5"})"));
 
   CHECK(open("/exec/default/db/c?command=cat").response.status == 400);  // no stream is requested
   CHECK(open("/exec/default/other/c?command=cat&output=1").response.status == 404);
@@ -249,9 +249,7 @@ TEST_CASE("server: port-forward limits the ids and the number of connections") {
       unsent += client.request_stream(
           stream, {{"streamtype", "error"}, {"port", "80"}, {"requestid", id + std::to_string(stream)}});
     while (!unsent.empty()) unsent.erase(0, sessions.back()->write(unsent).value());
-    const auto is_reset = [&](unsigned stream) {
-      return answer.find(http::spdy::reset_frame(stream)) != std::string::npos;
-    };
+    const auto is_reset = [&](unsigned stream) { return answer.contains(http::spdy::reset_frame(stream)); };
     while (!is_reset(599) && sessions.back()->read(answer) != http::Tunnel::Outcome::kEnd) ::usleep(100);
     int count = 0;
     for (unsigned stream = 1; stream < 600; stream += 2) count += !is_reset(stream);

@@ -83,7 +83,7 @@ TEST_CASE("volumes: a root folder belongs to one node and one kubelet") {
   }
   const auto other = take_root(disk.root(), "n2");
   REQUIRE_FALSE(other.ok());
-  CHECK(other.error().message.find("has the pods of node \"n1\"") != std::string::npos);
+  CHECK(other.error().message.contains("has the pods of node \"n1\""));
   CHECK(take_root(disk.root(), "n1").ok());
 }
 

@@ -89,7 +89,7 @@ TEST_CASE("volumes: a pod with many files waits until the node has memory for th
   REQUIRE(volumes.prepare(first, {}, {}).ok());  // the same pod is counted only once
   const auto made = volumes.prepare(second, {}, {});
   REQUIRE_FALSE(made.ok());
-  CHECK(made.error().message.find("more than 5 MiB of this node's memory") != std::string::npos);
+  CHECK(made.error().message.contains("more than 5 MiB of this node's memory"));
   CHECK_FALSE(fs::exists(volumes.volume_dir("uid-2", "data")));
   CHECK(volumes.prepare(pod_with_files("uid-3", 1, 200'000), {}, {}).ok());  // a small pod never waits
   SECTION("the other pod is over") {

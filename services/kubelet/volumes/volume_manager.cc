@@ -116,7 +116,7 @@ Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeS
 Result<std::string> sub_path_of(const v1::VolumeMount& mount, const Environment& environment) {
   if (mount.subPathExpr.empty()) return mount.subPath;
   COX_ASSIGN_OR_RETURN(std::string path, expand(mount.subPathExpr, environment, /*needs_values=*/true));
-  if (("/" + path + "/").find("/../") != std::string::npos || path.find('\0') != std::string::npos)
+  if (("/" + path + "/").contains("/../") || path.contains('\0'))
     return make_error(ErrorCode::kInvalidArgument, "the expanded subPathExpr must not contain '..' or NUL");
   if (path.starts_with('/'))
     return make_error(ErrorCode::kInvalidArgument, "the expanded subPathExpr must be a relative path");

@@ -102,7 +102,7 @@ TEST_CASE("volumes: an unsupported kind is refused, and not replaced by an empty
   const auto prepare = [&](const v1::Volume& volume) { return volumes.prepare(pod_with(volume), {}, {}); };
   const auto refused = prepare(claim);
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().message.find("Coxswain supports emptyDir") != std::string::npos);
+  CHECK(refused.error().message.contains("Coxswain supports emptyDir"));
   CHECK_FALSE(prepare(network).ok());
   CHECK(prepare(plain).ok());  // no source at all is an emptyDir
 }

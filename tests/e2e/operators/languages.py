@@ -15,7 +15,7 @@ NO_NETWORK = r"Temporary failure resolving|Could not resolve|Could not connect|N
 def need(*programs):
     for program in programs:
         if not shutil.which(program):
-            raise Skipped(f"{program} is missing: install the packages of tools/dev/packages-test.txt")
+            raise Skipped(f"{program} is missing: install Node.js 26 and the packages of tools/dev/packages-test.txt")
 
 
 def run(folder, *command, **environment):
@@ -70,7 +70,7 @@ def javascript(folder):
     shutil.copytree(HERE / "javascript", folder, dirs_exist_ok=True)
     lock, installed = folder / "package-lock.json", folder / "node_modules/.installed"
     if not installed.exists() or installed.read_bytes() != lock.read_bytes():
-        run(folder, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
+        run(folder, "npm", "ci", "--engine-strict", "--ignore-scripts", "--no-audit", "--no-fund")
         shutil.copy(lock, installed)
     return ["node", folder / "main.js"]
 

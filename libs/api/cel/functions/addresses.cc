@@ -46,7 +46,7 @@ bool is_mapped(const Cidr& cidr) {
 Value ip(Machine& machine, Arguments a) {
   const std::string_view text = a[0].text();
   const std::optional<Cidr> cidr = parse_cidr(std::string(text) + "/0");
-  if (!cidr && text.find('%') != std::string_view::npos)
+  if (!cidr && text.contains('%'))
     return machine.error("IP address " + shown(text) + " with zone value is not allowed");
   if (!cidr)
     return machine.error("IP Address " + shown(text) +

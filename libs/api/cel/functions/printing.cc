@@ -182,7 +182,7 @@ Result<Clause> take_clause(std::string_view& rest, std::string& to) {
   clause.letter = rest.front();
   rest.remove_prefix(1);
   for (const ClauseRule& rule : kClauseRules) {
-    if (rule.letters.find(clause.letter) != std::string_view::npos) clause.rule = &rule;
+    if (rule.letters.contains(clause.letter)) clause.rule = &rule;
   }
   if (clause.rule != nullptr) return clause;
   return unreadable(std::string("unrecognized formatting clause \"") + clause.letter + "\"");

@@ -60,7 +60,7 @@ void validate_param_kind(const json::Value& param_kind, FieldErrors& errors) {
                     version = api_version.substr(slash + 1);
   if (api_version.empty()) {
     errors.required(path);
-  } else if (version.find('/') != std::string::npos) {
+  } else if (version.contains('/')) {
     errors.invalid(path, api_version, "unexpected GroupVersion string: " + api_version);
   } else {
     if (!group.empty()) errors.invalid_each(path, group, api::check_dns1123_subdomain(group));

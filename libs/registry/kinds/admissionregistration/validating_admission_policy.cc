@@ -20,7 +20,7 @@ void validate_validations(const json::Array& validations, const CompiledPolicy& 
                      made.mistake.empty() ? "must be non-empty if specified" : made.mistake);
     if (!message.empty() && trim(message).empty())
       errors.invalid(path + ".message", message, "must be non-empty if specified");
-    if (trim(message).find('\n') != std::string_view::npos)
+    if (trim(message).contains('\n'))
       errors.invalid(path + ".message", message, "must not contain line breaks");
     errors.supported(path + ".reason", validations[i].get_string("reason", "Invalid"),
                      {"Forbidden", "Invalid", "RequestEntityTooLarge"});

@@ -32,7 +32,7 @@ void validate_choice(const json::Value& webhook, const std::string& member, cons
                      std::initializer_list<std::string_view> supported, FieldErrors& errors) {
   const json::Value* value = webhook.find(member);
   if (value == nullptr || !value->is_string()) return;
-  if (std::find(supported.begin(), supported.end(), value->as_string()) == supported.end())
+  if (!std::ranges::contains(supported, value->as_string()))
     errors.not_supported(path + "." + member, *value, supported);
 }
 

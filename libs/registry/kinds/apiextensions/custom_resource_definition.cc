@@ -95,7 +95,7 @@ void check_identity(const json::Value* old, const json::Value& object, FieldErro
     errors.required("spec.group");
   else if (const api::NameErrors wrong = api::check_dns1123_subdomain(group); !wrong.empty())
     errors.invalid("spec.group", group, join(wrong, ","));
-  else if (group.find('.') == std::string::npos)
+  else if (!group.contains('.'))
     errors.invalid("spec.group", group, "should be a domain with at least one dot");
   errors.one_of("spec.scope", spec.get_string("scope"), {"Cluster", "Namespaced"});
   for (const std::string key : {"plural", "singular", "kind", "listKind"}) {

@@ -80,7 +80,7 @@ void check_column(const json::Value& column, const std::string& path, FieldError
     const std::vector<std::string> all = split(choices, ',');
     if (value.empty() && key == "type")
       errors.required(path + ".type", "must be one of " + choices);
-    else if (!value.empty() && std::find(all.begin(), all.end(), value) == all.end())
+    else if (!value.empty() && !std::ranges::contains(all, value))
       errors.invalid(path + "." + key, value, "must be one of " + choices);
   };
   if (column.get_string("name").empty()) errors.required(path + ".name");

@@ -29,7 +29,7 @@ void validate_schedule(const json::Value& spec, FieldErrors& errors) {
   if (schedule.empty()) return errors.required(path);
   if (const auto parsed = api::parse_cron_schedule(schedule); !parsed.ok())
     errors.invalid(path, schedule, parsed.error().message);
-  if (schedule.find("TZ") != std::string::npos)
+  if (schedule.contains("TZ"))
     errors.invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead");
 }
 

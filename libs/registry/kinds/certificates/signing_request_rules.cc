@@ -46,7 +46,7 @@ void validate_signer(const std::string& name, FieldErrors& errors) {
     }
   };
   check(parts[0], api::check_dns1123_label);
-  if (parts[0].find('.') == std::string::npos)
+  if (!parts[0].contains('.'))
     errors.invalid(path, parts[0], "should be a domain with at least two segments separated by dots");
   check(parts[1], api::check_dns1123_subdomain);
 }
@@ -80,8 +80,7 @@ void validate_usages(const json::Value& spec, FieldErrors& errors) {
   TextSet seen;
   for (std::size_t i = 0; i < usages.size(); ++i) {
     const std::string at = indexed("spec.usages", i);
-    if (std::find(kKnown.begin(), kKnown.end(), usages[i].as_string()) == kKnown.end())
-      errors.not_supported(at, usages[i], kKnown);
+    if (!std::ranges::contains(kKnown, usages[i].as_string())) errors.not_supported(at, usages[i], kKnown);
     if (!seen.insert(usages[i].as_string()).second) errors.duplicate(at, usages[i]);
   }
 }

@@ -101,7 +101,7 @@ class ItemCheck {
   void check_type(const std::string& type) {
     const api::NameErrors wrong = api::check_qualified_name(type);
     errors_.invalid_each(path_ + ".type", type, wrong);
-    if (wrong.empty() && type.find('/') == std::string::npos && type != "Pod" && type != "Container" &&
+    if (wrong.empty() && !type.contains('/') && type != "Pod" && type != "Container" &&
         type != "PersistentVolumeClaim") {
       errors_.invalid(path_ + ".type", type, "must be a standard limit type or fully qualified");
     }

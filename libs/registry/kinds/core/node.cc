@@ -170,9 +170,7 @@ void validate_pod_cidrs(const json::Value& object, FieldErrors& errors) {
   for (std::size_t i = 0; i < cidrs.size(); ++i) {
     if (cidrs[i].is_string()) validate_cidr(cidrs[i].as_string(), indexed("spec.podCIDRs", i), errors);
   }
-  const auto v6 = [](const json::Value& cidr) {
-    return cidr.is_string() && cidr.as_string().find(':') != std::string::npos;
-  };
+  const auto v6 = [](const json::Value& cidr) { return cidr.is_string() && cidr.as_string().contains(':'); };
   if (cidrs.size() > 2 || (cidrs.size() == 2 && v6(cidrs[0]) == v6(cidrs[1])))
     errors.invalid("spec.podCIDRs", json::Value(cidrs),
                    "may specify no more than one CIDR for each IP family");

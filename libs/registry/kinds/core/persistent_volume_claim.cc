@@ -135,7 +135,7 @@ bool validate_resource(const std::string& name, const std::string& path, FieldEr
   const api::NameErrors wrong = api::check_qualified_name(name);
   errors.invalid_each(path, name, wrong);
   if (!wrong.empty()) return false;
-  const bool native = name.find('/') == std::string::npos || name.find("kubernetes.io/") != std::string::npos;
+  const bool native = !name.contains('/') || name.contains("kubernetes.io/");
   if (!native || name == "storage") return true;
   errors.not_supported(path, name, {"storage"});
   return false;

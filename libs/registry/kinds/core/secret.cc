@@ -90,9 +90,7 @@ void warn(const json::Value*, const json::Value& object, Warnings& out) {
   const auto text_of = [&](const char* key) {
     return base64_decode(object.get_string_path({"data", key})).value_or("");
   };
-  const auto has = [](const std::string& pem, const char* part) {
-    return pem.find(part) != std::string::npos;
-  };
+  const auto has = [](const std::string& pem, const char* part) { return pem.contains(part); };
   const std::string certificate = text_of("tls.crt"), key = text_of("tls.key");
   if (!has(certificate, "-----BEGIN "))
     out.emplace_back("tls: failed to find any PEM data in certificate input");

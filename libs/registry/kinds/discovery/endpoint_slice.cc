@@ -14,7 +14,7 @@ constexpr std::size_t kMaxEndpoints = 1000;
 void validate_slice_address(const std::string& type, const std::string& address, bool special,
                             const std::string& path, FieldErrors& errors) {
   if (type == "FQDN") {
-    if (address.find('.') == std::string::npos && !address.empty()) {
+    if (!address.contains('.') && !address.empty()) {
       errors.invalid(path, address, "should be a domain with at least two segments separated by dots");
     } else {
       const std::string name = address.substr(0, address.size() - (address.ends_with('.') ? 1 : 0));

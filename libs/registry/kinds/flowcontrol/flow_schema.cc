@@ -17,9 +17,7 @@ void default_object(json::Value& object) {
   if (spec.is_object() && spec.get_int("matchingPrecedence") == 0) spec.set("matchingPrecedence", 1000);
 }
 
-bool has_star(const json::Array& list) {
-  return std::find(list.begin(), list.end(), json::Value("*")) != list.end();
-}
+bool has_star(const json::Array& list) { return std::ranges::contains(list, json::Value("*")); }
 
 // Validates that "*" is alone in its list. `others` names the other entries in the message. Returns whether
 // the list has "*".
@@ -41,7 +39,7 @@ void validate_verbs(const json::Value& rule, const std::string& path, FieldError
   if (verbs.empty()) return errors.required(path + ".verbs", "verbs must contain at least one value");
   if (validate_star(rule, "verbs", "verbs", path, errors)) return;
   for (const json::Value& verb : verbs) {
-    if (std::find(kKnown.begin(), kKnown.end(), verb.as_string()) == kKnown.end())
+    if (!std::ranges::contains(kKnown, verb.as_string()))
       return errors.not_supported(path + ".verbs", json::Value(verbs), kKnown);
   }
 }
@@ -51,9 +49,8 @@ void validate_url(const json::Value& value, const std::string& path, FieldErrors
   if (url.empty()) return errors.invalid(path, value, "must not be empty");
   if (url == "/") return;
   if (url.front() != '/') return errors.invalid(path, value, "must start with slash");
-  if (url.find(' ') != std::string::npos) return errors.invalid(path, value, "must not contain white-space");
-  if (url.find("//") != std::string::npos)
-    return errors.invalid(path, value, "must not contain double slash");
+  if (url.contains(' ')) return errors.invalid(path, value, "must not contain white-space");
+  if (url.contains("//")) return errors.invalid(path, value, "must not contain double slash");
   const std::size_t star = url.find('*');
   if (star != std::string::npos && (star + 1 != url.size() || url[star - 1] != '/'))
     errors.invalid(path, value, "wildcard can only do suffix matching");

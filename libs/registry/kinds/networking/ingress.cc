@@ -21,8 +21,7 @@ constexpr const char* kWildcard =
 
 void validate_host(const std::string& host, const std::string& path, FieldErrors& errors) {
   constexpr std::size_t kMostBytes = 253;
-  if (host.find('*') == std::string::npos)
-    return errors.invalid_each(path, host, api::check_dns1123_subdomain(host));
+  if (!host.contains('*')) return errors.invalid_each(path, host, api::check_dns1123_subdomain(host));
   if (host.size() > kMostBytes) errors.invalid(path, host, "must be no more than 253 bytes");
   if (!host.starts_with("*.") || !api::check_dns1123_subdomain(host.substr(2)).empty())
     errors.invalid(path, host, kWildcard);
@@ -73,8 +72,7 @@ void validate_path(const json::Value& rule, const std::string& path, FieldErrors
   }
   if (exact) {
     for (const std::string part : {"//", "/./", "/../", "%2f", "%2F"}) {
-      if (text.find(part) != std::string::npos)
-        errors.invalid(path + ".path", text, "must not contain '" + part + "'");
+      if (text.contains(part)) errors.invalid(path + ".path", text, "must not contain '" + part + "'");
     }
     for (const std::string end : {"/..", "/."}) {
       if (text.ends_with(end)) errors.invalid(path + ".path", text, "cannot end with '" + end + "'");

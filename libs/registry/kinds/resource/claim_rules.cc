@@ -90,7 +90,7 @@ void validate_constraint(const json::Value& constraint, const std::string& path,
     if (attribute == nullptr || !attribute->is_string()) continue;
     const std::string at = path + "." + member;
     validate_attribute_name(attribute->as_string(), at, errors);
-    if (attribute->as_string().find('/') == std::string::npos) {
+    if (!attribute->as_string().contains('/')) {
       errors.invalid(at, *attribute,
                      "a fully qualified name must be a domain and a name separated by a slash");
     }

@@ -131,7 +131,7 @@ void validate_users(const json::Value& old, const json::Value& object, FieldErro
   if (object.find_path({"metadata", "deletionTimestamp"}) == nullptr) return;
   const json::Array& before = list_at(status_of(old), "reservedFor");
   for (const json::Value& user : users) {
-    if (std::find(before.begin(), before.end(), user) != before.end()) continue;
+    if (std::ranges::contains(before, user)) continue;
     return errors.forbidden(
         path, "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set");
   }

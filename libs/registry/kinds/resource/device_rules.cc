@@ -34,9 +34,7 @@ void validate_identifier(const std::string& id, const std::string& path, FieldEr
   if (!is_identifier(id)) errors.invalid(path, id, kIdentifierRule);
 }
 
-bool contains(const json::Array& list, const json::Value& item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
-}
+bool contains(const json::Array& list, const json::Value& item) { return std::ranges::contains(list, item); }
 
 // The sizes are the limits of a ResourceSlice. The estimate of the cost depends on them.
 api::cel::Environment device_environment() {
@@ -82,11 +80,11 @@ void validate_device_expression(const std::string& source, const std::string& pa
 }  // namespace
 
 const json::Array& bounded_list(const json::Value& object, const char* key, std::size_t most,
-                                const std::string& path, FieldErrors& errors) {
+                                std::string_view path, FieldErrors& errors) {
   static const json::Array none;
   const json::Array& list = list_at(object, key);
   if (list.size() <= most) return list;
-  errors.too_many(path, list.size(), most);
+  errors.too_many(std::string(path), list.size(), most);
   return none;
 }
 

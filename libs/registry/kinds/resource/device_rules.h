@@ -10,7 +10,7 @@ inline constexpr std::size_t kMostDeviceParts = 32;  // requests, selectors, con
 
 // Returns the list `key`. If it has more than `most` elements, adds a cause and returns an empty list.
 const json::Array& bounded_list(const json::Value& object, const char* key, std::size_t most,
-                                const std::string& path, FieldErrors& errors);
+                                std::string_view path, FieldErrors& errors);
 // Validates that the elements of a list differ in the member `key`, or as a whole if `key` is "".
 void validate_unique(const json::Array& list, const char* key, const std::string& path, FieldErrors& errors);
 

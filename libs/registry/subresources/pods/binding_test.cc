@@ -19,7 +19,7 @@ TEST_CASE("a pod can still be updated after its binding") {
   for (const std::string& node : {std::string("a\\nb"), std::string("UPPER"), std::string(300, 'n')}) {
     const json::Value refused =
         cluster.json("POST", kPods + "/p/binding", 422, R"({"target":{"name":")" + node + "\"}}");
-    CHECK(refused.get_string("message").find("target.name: Invalid value") != std::string::npos);
+    CHECK(refused.get_string("message").contains("target.name: Invalid value"));
   }
   cluster.json("POST", kPods + "/p/binding", 422,
                R"({"metadata":{"annotations":{"a b":"c"}},"target":{"name":"n"}})");

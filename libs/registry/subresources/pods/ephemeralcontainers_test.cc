@@ -79,7 +79,7 @@ TEST_CASE("ephemeral containers are added to a pod through their subresource onl
             .json("PUT", target, 422,
                   R"({"metadata":{"name":"p"},"spec":{"ephemeralContainers":[)" + debugger + "]}}")
             .get_string("message")
-            .find(R"(existing ephemeral containers "e" may not be removed)") != std::string::npos);
+            .contains(R"(existing ephemeral containers "e" may not be removed)"));
   cluster.json("PATCH", kPods + "/p", 422, R"({"spec":{"ephemeralContainers":[{"name":"x","image":"i"}]}})",
                strategic);
   cluster.json("PATCH", kPods + "/p", 200, R"({"metadata":{"labels":{"a":"b"}}})", kMerge);

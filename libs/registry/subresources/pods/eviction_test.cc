@@ -122,8 +122,7 @@ TEST_CASE("an eviction is charged to the disruption budget") {
   CHECK(cluster.json("GET", kPods + "/p2", 200).find_path({"metadata", "deletionTimestamp"}) == nullptr);
 
   make_budget(cluster, "second", 1);
-  CHECK(evict(cluster, "p2", 500).get_string("message").find("more than one PodDisruptionBudget") !=
-        std::string::npos);
+  CHECK(evict(cluster, "p2", 500).get_string("message").contains("more than one PodDisruptionBudget"));
   cluster.json("DELETE", kBudgets + "/b", 200);
   evict(cluster, "p2", 201);
 }

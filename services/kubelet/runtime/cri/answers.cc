@@ -152,8 +152,7 @@ Described read_container_status(const Reader& answer) {
   if (!mounts || !mounts->is_array()) return out;
   for (const json::Value& mount : mounts->as_array()) {
     std::string source = mount.get_string("source");
-    if (source.find("/" + out.id + "/volumes/") != std::string::npos)
-      out.folders.push_back(std::move(source));
+    if (source.contains("/" + out.id + "/volumes/")) out.folders.push_back(std::move(source));
   }
   return out;
 }
@@ -222,8 +221,7 @@ Result<StreamAddress> read_stream_url(std::string url) {
                     host = authority.substr(0, authority.rfind(':'));
   const bool is_local =
       host == "localhost" || host == "[::1]" || (parse_ipv4(host) && host.starts_with("127."));
-  return StreamAddress{url.substr(0, path), url.substr(path),
-                       is_local && authority.find('@') == std::string::npos};
+  return StreamAddress{url.substr(0, path), url.substr(path), is_local && !authority.contains('@')};
 }
 
 std::optional<Result<int>> read_command_status(std::string_view text) {

@@ -97,7 +97,7 @@ Result<void> Images::pull(const std::string& reference, const std::optional<Cred
     // The error code tells the caller whether the pull failed before the download, or may have left a part of
     // the image on the node.
     const Error& error = pulled.error();
-    if (error.message.find("failed to resolve reference") != std::string::npos)
+    if (error.message.contains("failed to resolve reference"))
       return make_error(ErrorCode::kInvalidArgument, error.message);
     return make_error(error.code == ErrorCode::kNotFound ? ErrorCode::kIo : error.code, error.message);
   }

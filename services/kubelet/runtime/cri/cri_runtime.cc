@@ -50,7 +50,7 @@ Result<void> ok_when_absent(const Result<std::string>& answer) {
 bool is_surely_hidden(const Described& sandbox) {
   const std::string file = "/proc/" + std::to_string(sandbox.process) + "/cgroup";
   const Result<std::string> groups = read_file(file);
-  return groups.ok() ? groups->find(sandbox.id) == std::string::npos : ::access(file.c_str(), F_OK) != 0;
+  return groups.ok() ? !groups->contains(sandbox.id) : ::access(file.c_str(), F_OK) != 0;
 }
 
 class CriRuntime : public Runtime {

@@ -92,7 +92,7 @@ TEST_CASE("signals are found by their names, and no name leads out of the folder
   CHECK(signal_number("SIGRTMIN+3") == SIGRTMIN + 3);
   CHECK(signal_number("SIGRTMAX-1") == SIGRTMAX - 1);
   CHECK_FALSE(signal_number(""));
-  CHECK(log_folder_name({.pod_uid = "../..", .name = "a/b"}).find('/') == std::string::npos);
+  CHECK(!log_folder_name({.pod_uid = "../..", .name = "a/b"}).contains('/'));
 }
 
 TEST_CASE("the control group of a container is found in cgroup v1 and v2") {

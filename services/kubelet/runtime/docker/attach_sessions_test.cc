@@ -11,7 +11,7 @@ namespace coxswain::kubelet {
 TEST_CASE("an attach session ends if its container has ended just before it began") {
   std::atomic<bool> is_attached = false;
   const auto answer = [&](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    if (line.find("/attach") == line.npos)
+    if (!line.contains("/attach"))
       return {200, is_attached ? R"({"State":{"Status":"exited"}})" : R"({"State":{"Status":"running"}})"};
     is_attached = true;
     return {101, ""};

@@ -47,8 +47,7 @@ class DockerBridge : public Bridge {
     }
     // From Docker 28 on, other nodes reach the pods only with this mode, which Docker 27 does not know.
     auto made = create(spec, "nat-unprotected");
-    if (!made.ok() && made.error().message.find("gateway mode") != std::string::npos)
-      made = create(spec, "nat");
+    if (!made.ok() && made.error().message.contains("gateway mode")) made = create(spec, "nat");
     if (!made.ok() && made.error().code != ErrorCode::kConflict) return made.error();
     return {};
   }

@@ -88,12 +88,11 @@ TEST_CASE("the network of pods lets packets from other nodes in") {
     std::string made;
     const FakeEngine engine([&](const std::string& line, const std::string& body) -> FakeEngine::Answer {
       if (!line.starts_with("POST ")) return {404, R"({"message":"network coxswain not found"})"};
-      if (!knows_mode && body.find("nat-unprotected") != std::string::npos)
+      if (!knows_mode && body.contains("nat-unprotected"))
         return {500, R"({"message":"unknown gateway mode nat-unprotected"})"};
-      made +=
-          body.find(R"("com.docker.network.bridge.gateway_mode_ipv4":"nat-unprotected")") == std::string::npos
-              ? "protected "
-              : "open ";
+      made += !body.contains(R"("com.docker.network.bridge.gateway_mode_ipv4":"nat-unprotected")")
+                  ? "protected "
+                  : "open ";
       return {201, R"({"Id":"1"})"};
     });
     const auto bridge = make_docker_bridge(engine.path(), "test@");

@@ -90,7 +90,7 @@ TEST_CASE("a request with a very long path or header is not sent to the Engine")
 TEST_CASE("a container's size includes the settings that the Engine's list does not show") {
   std::string labels;
   const FakeEngine engine([&](const std::string& line, const std::string& body) -> FakeEngine::Answer {
-    if (line.find("/images/") != std::string::npos) return {200, "{}"};
+    if (line.contains("/images/")) return {200, "{}"};
     if (line.starts_with("GET"))
       return {200, R"([{"Id":"a","Names":["/k8s_c_u_0"],"Labels":)" + labels + "}]"};
     labels = json::write(json::parse(body).value()["Labels"]);

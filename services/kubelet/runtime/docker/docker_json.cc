@@ -377,8 +377,7 @@ std::string docker_name(const ContainerRecord& record) {
 
 bool named_by_kubelet(std::string_view name, const std::string& pod_uid) {
   if (name.substr(0, 1) == "/") name.remove_prefix(1);
-  return !pod_uid.empty() && name.substr(0, 4) == "k8s_" &&
-         name.find("_" + pod_uid + "_") != std::string_view::npos;
+  return !pod_uid.empty() && name.substr(0, 4) == "k8s_" && name.contains("_" + pod_uid + "_");
 }
 
 ImageInfo from_docker_image(const json::Value& body) {
@@ -405,7 +404,7 @@ ImageInfo from_docker_image(const json::Value& body) {
     const json::Value* names = body.find(key);
     if (!names || !names->is_array()) continue;
     for (const auto& name : names->as_array()) {
-      if (name.is_string() && name.as_string().find("<none>") == std::string::npos) {
+      if (name.is_string() && !name.as_string().contains("<none>")) {
         out.names.push_back(name.as_string());
       }
     }

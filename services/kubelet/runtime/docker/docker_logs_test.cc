@@ -68,7 +68,7 @@ TEST_CASE("a follower gets each line once while Docker rotates its files") {
 
 TEST_CASE("the Engine is asked for a log if the kubelet cannot see its folder") {
   const FakeEngine engine([](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    if (line.find("/logs?") != std::string::npos) return {200, "text"};
+    if (line.contains("/logs?")) return {200, "text"};
     return {200, R"({"LogPath":"/no/such/folder/id-json.log","Config":{"Tty":true}})"};
   });
   std::string read;
@@ -81,7 +81,7 @@ TEST_CASE("the Engine is asked for a log if the kubelet cannot see its folder") 
 TEST_CASE("the Engine searches only two logs for a start time at once") {
   std::atomic<int> searching = 0, most = 0, answered = 0;
   const auto answer = [&](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    if (line.find("/logs?") == std::string::npos) return {200, R"({"Config":{"Tty":true}})"};
+    if (!line.contains("/logs?")) return {200, R"({"Config":{"Tty":true}})"};
     most = std::max<int>(most, ++searching);
     // The first search waits for the second, and then leaves time for a third search to start.
     for (int i = 0; i < 12'000 && most < 2; ++i) sleep_for_ms(5, {});

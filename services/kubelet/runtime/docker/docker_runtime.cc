@@ -197,7 +197,7 @@ class DockerRuntime : public Runtime {
       auto started = client_.order("POST", "/containers/" + id + "/start");
       if (is_late(started)) end_container(id);  // otherwise the Engine would keep waiting for the start
       if (started.ok() || attempt == kAttempts || system_clock().now_ms() > last_retry_ms ||
-          started.error().message.find("token too long") == std::string::npos)
+          !started.error().message.contains("token too long"))
         return started;
       sleep_for_ms(kPauseMs, {});
     }
@@ -404,7 +404,7 @@ class DockerRuntime : public Runtime {
       answer += bytes.substr(0, kMostLoadBytes - std::min(kMostLoadBytes, answer.size()));
       return true;
     }));
-    if (answer.find("\"error\"") == std::string::npos) return {};
+    if (!answer.contains("\"error\"")) return {};
     return make_error(ErrorCode::kInvalidArgument, "the container runtime refused the image: " + answer);
   }
 

@@ -27,7 +27,7 @@ TEST_CASE("only the command and the environment are removed from a description")
 
 TEST_CASE("an inspection has the Engine's errors, and no command") {
   const FakeEngine engine([](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    if (line.find("/gone/") != std::string::npos) return {404, R"({"message":"no such container"})"};
+    if (line.contains("/gone/")) return {404, R"({"message":"no such container"})"};
     return {200, R"({"Id":"1","Args":["a"]})"};
   });
   const DockerClient client = DockerClient::make(engine.path()).value();

@@ -74,7 +74,7 @@ void ListReader::end_key() {
   at_key_ = false;
   const std::size_t quote = text_.find('"', key_at_);
   const std::string_view key = std::string_view(text_).substr(quote + 1, text_.size() - quote - 2);
-  wanted_ = std::ranges::find(members_, key) != members_.end();
+  wanted_ = std::ranges::contains(members_, key);
   if (!wanted_) text_.resize(key_at_);
 }
 

@@ -29,7 +29,7 @@ TEST_CASE("sandboxes leave the network of an old Engine one after the other") {
   std::atomic<int> running = 0, requests = 0;
   std::atomic<bool> overlapped = false;
   const auto answer = [&](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    if (line.find("/kill") == line.npos && line.find("/start") == line.npos) return {200, details};
+    if (!line.contains("/kill") && !line.contains("/start")) return {200, details};
     ++requests;
     if (++running > 1) overlapped = true;
     for (int ms = 0; ms < 300 && !overlapped; ms += 10) std::this_thread::sleep_for(milliseconds(10));
@@ -60,7 +60,7 @@ TEST_CASE("a mass deletion does not hold up the other requests to an old Engine"
   std::atomic<int> killed = 0, versions = 0;
   std::atomic<bool> is_done = false;
   const auto answer = [&](const std::string& line, const std::string&) -> FakeEngine::Answer {
-    const auto has = [&](const char* part) { return line.find(part) != line.npos; };
+    const auto has = [&](const char* part) { return line.contains(part); };
     if (has("/version")) ++versions;
     if (has("/many/kill") && !is_done) {
       std::this_thread::sleep_for(milliseconds(200));

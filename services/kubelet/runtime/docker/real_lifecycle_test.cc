@@ -110,8 +110,7 @@ TEST_CASE("crash loop, missing image, missing ConfigMap, run to completion", "[d
   CHECK(s.lastState.terminated->message == "why\n");
   CHECK(s.restartCount == 1);
   CHECK(node.eventually([&] { return waiting(never) == "ErrImageNeverPull"; }));
-  CHECK(node.eventually(
-      [&] { return node.cluster.all_events().find("configmap \"late\" not found") != std::string::npos; }));
+  CHECK(node.eventually([&] { return node.cluster.all_events().contains("configmap \"late\" not found"); }));
   node.cluster.put_config_map("late", {{"k", "v"}});
   node.manager->references_changed("default");
   CHECK(node.eventually([&] { return node.ready(waits->metadata.uid); }));

@@ -66,7 +66,7 @@ TEST_CASE("sandboxes use the kubelet's own image, even if its tag has moved", "[
   for (const char* name : {"coxswain/pause:1", "docker.io/coxswain/pause:1"}) {
     const auto pulled = node.runtime->pull(name, std::nullopt);
     REQUIRE_FALSE(pulled.ok());
-    CHECK(pulled.error().message.find("reserved for the pause image") != std::string::npos);
+    CHECK(pulled.error().message.contains("reserved for the pause image"));
   }
 }
 
@@ -83,7 +83,7 @@ TEST_CASE("the pod network does not replace a user's network", "[docker]") {
   REQUIRE(ask("-H 'Content-Type: application/json' -d '{\"Name\":\"mine\"}' " + api + "create") == 0);
   const auto made = (*bridge)->make({"cox1", "10.251.8.0/24", "10.251.8.1"});
   REQUIRE_FALSE(made.ok());
-  CHECK(made.error().message.find("docker network rm mine") != std::string::npos);
+  CHECK(made.error().message.contains("docker network rm mine"));
   CHECK(ask(api + "mine") == 0);
   REQUIRE(ask("-X DELETE " + api + "mine") == 0);
 

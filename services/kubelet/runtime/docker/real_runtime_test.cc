@@ -79,7 +79,7 @@ TEST_CASE("a command that runs out of time, or whose caller has given up, ends w
     const auto list = node.runtime->exec(*id, {"sh", "-c", "cat /proc/[0-9]*/stat"}, 10'000);
     std::istringstream lines(list.ok() ? list->output : "");
     int running = 0;
-    for (std::string line; std::getline(lines, line);) running += line.find(") Z ") == std::string::npos;
+    for (std::string line; std::getline(lines, line);) running += !line.contains(") Z ");
     return running;
   };
   const auto before = processes();
@@ -113,7 +113,7 @@ TEST_CASE("a container is stopped even if it blocks the Engine", "[docker]") {
   CHECK(node.runtime->exec(*id, {"true"}, 500).error().code == ErrorCode::kDeadlineExceeded);
   const auto again = node.runtime->exec(*id, {"true"}, 60'000);
   REQUIRE_FALSE(again.ok());
-  CHECK(again.error().message.find("has not begun yet") != std::string::npos);
+  CHECK(again.error().message.contains("has not begun yet"));
   CHECK(node.runtime->kill(*id).ok());
   CHECK(node.eventually([&] { return node.runtime->inspect(*id)->state == RunState::kExited; }, 5));
   CHECK(node.runtime->remove(*id).ok());

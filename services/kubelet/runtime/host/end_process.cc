@@ -79,7 +79,7 @@ bool end_container(std::string_view container_id) {
 }
 
 bool in_container(pid_t pid, std::string_view container_id) {
-  return !container_id.empty() && read_proc(pid, "cgroup").find(container_id) != std::string::npos;
+  return !container_id.empty() && read_proc(pid, "cgroup").contains(container_id);
 }
 
 }  // namespace coxswain::kubelet

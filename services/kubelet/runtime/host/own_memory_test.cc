@@ -122,7 +122,7 @@ TEST_CASE("a container cannot hide its mounts from the limit") {
 #endif
     const Container container(folder, 600, false, hide);
     const std::string mountinfo = "/proc/" + std::to_string(container.process) + "/mountinfo";
-    while (read_file(mountinfo).value_or("").find(folder) != std::string::npos) ::usleep(1000);
+    while (read_file(mountinfo).value_or("").contains(folder)) ::usleep(1000);
     const Result<void> limited = limit_own_files(container.process);
     CHECK_THAT(limited.ok() ? "" : limited.error().message, Catch::Contains("more than 512 files"));
   }
