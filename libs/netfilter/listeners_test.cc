@@ -1,6 +1,7 @@
 #include "libs/netfilter/listeners.h"
 
 #include <netdb.h>
+#include <unistd.h>
 
 #include <vector>
 #include <catch2/catch.hpp>

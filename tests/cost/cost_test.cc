@@ -86,7 +86,7 @@ TEST_CASE("the counters see quadratic work") {
     });
   };
   CHECK(quadratic(2000).operations > 3 * quadratic(1000).operations);
-  CHECK(measure([] { std::string(1'000'000, 'x').size(); }).peak_bytes > 900'000);
+  CHECK(measure([] { (void)std::string(1'000'000, 'x').size(); }).peak_bytes > 900'000);
 }
 
 TEST_CASE("work and memory grow with the body, and no faster") { check_growth(rows()); }

@@ -149,8 +149,8 @@ std::string merge_and_cut(std::int64_t step, std::int64_t* steps) {
     const auto engine = open_rocksdb_engine(env, kDir).value();
     for (int i = 1; i <= 2; ++i)
       if (!engine->write(rows(std::to_string(i), 10 * i)).ok() || !engine->flush().ok()) return "no flush";
-    if (!engine->write({{Family::kVersions, "key-0", std::nullopt}}).ok() || !engine->flush().ok())
-      return "no flush";
+    const Result<void> deleted = engine->write({{Family::kVersions, "key-0", std::nullopt}});
+    if (!deleted.ok() || !engine->flush().ok()) return "no flush";
     const std::int64_t before = env.steps();
     if (step >= 0) env.crash_after(step);
     const bool merged = engine->reclaim().ok();

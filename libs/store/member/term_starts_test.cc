@@ -61,7 +61,7 @@ struct Machine : MemberHost {
     message.snapshot = raft::Snapshot{applied.index, applied.term, applied.configuration};
     member.install(std::move(message), std::move(copy));
   }
-  raft::Index stored() const { return History(engine).applied().value().index; }
+  raft::Index stored_index() const { return History(engine).applied().value().index; }
 
   ManualClock clock{1'000'000};
   const std::shared_ptr<Engine> engine = open_memory_engine(make_memory_disk());
@@ -95,7 +95,7 @@ TEST_CASE("a copied state does not replace committed entries that it lacks") {
     Machine machine(row.own);
     machine.receive_state(Machine(row.copied));
     const raft::Index last = (row.taken ? row.copied : row.own).size();
-    CHECK(machine.stored() == last);
+    CHECK(machine.stored_index() == last);
     CHECK(machine.confirmed == last);
     CHECK((machine.member.health() == Health::kStopped) == !row.taken);
     CHECK((!machine.reason.contains("forgotten what they acknowledged")) == row.taken);
@@ -122,7 +122,7 @@ TEST_CASE("missing or damaged term-start rows stop no member") {
         if (is_term_start(row)) row.value->front() = 1;
     });
   }
-  CHECK(machine.stored() == 5);
+  CHECK(machine.stored_index() == 5);
 }
 
 }  // namespace
