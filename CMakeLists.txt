@@ -1,4 +1,7 @@
 cmake_minimum_required(VERSION 4.4)
+# CMake prefers cc and c++, which may still be Debian's compiler when GCC 16 is installed.
+set(CMAKE_C_COMPILER_NAMES gcc)
+set(CMAKE_CXX_COMPILER_NAMES g++)
 project(coxswain VERSION 0.1.0 LANGUAGES C CXX)
 
 include(cmake/options.cmake)

@@ -1,8 +1,10 @@
 # Build options, in one place.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
-  message(FATAL_ERROR "Coxswain needs GCC 16, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
-    "Put GCC 16 first in PATH, or name it in CC and CXX. Then delete ${PROJECT_BINARY_DIR}, and build again.")
-endif()
+foreach(language IN ITEMS C CXX)
+  if(CMAKE_${language}_COMPILER_ID STREQUAL GNU AND CMAKE_${language}_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Coxswain needs GCC 16, but ${CMAKE_${language}_COMPILER} is GCC ${CMAKE_${language}_COMPILER_VERSION}. "
+      "Name GCC 16 in the variables CC and CXX. Then delete ${PROJECT_BINARY_DIR}, and build again.")
+  endif()
+endforeach()
 set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_STANDARD 23)
@@ -33,6 +35,9 @@ if(COXSWAIN_CCACHE)
   endif()
 endif()
 
+# A libstdc++ that was built for an old glibc, such as that of conda-forge, measures timed waits by the time of day. If that clock
+# were set back, heartbeats and all other loops would pause for as long. With this, it uses the monotonic clock.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Without the passes that are turned off below, GCC gives false warnings about std::optional and Result.

@@ -11,7 +11,7 @@ ARG BUILDER=mambaorg/micromamba:debian12-slim
 FROM $BUILDER AS build
 USER root
 ARG PROGRAMS=compile
-COPY docker/install-compiler docker/install-packages tools/dev/packages-build.txt /tmp/setup/
+COPY docker/install-packages tools/dev/install-compiler tools/dev/packages-build.txt /tmp/setup/
 RUN [ "$PROGRAMS" != compile ] || { /tmp/setup/install-packages /tmp/setup/packages-build.txt && /tmp/setup/install-compiler; }
 COPY . /src
 # GNU strip would damage the api-server (decision 0042), so the linker leaves out its debug information.

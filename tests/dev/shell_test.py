@@ -117,6 +117,16 @@ def test_the_build_begins_while_docker_is_installed(m):
     check(calls.read_text().split() == ["update", "cmake", "begun", "docker.io", "ended"], calls.read_text())
 
 
+def test_an_old_compiler_is_explained(m):
+    for gcc, cmake, problem in (("12.2.0", "4.4.0", "gcc is 12.2.0"), ("16.1.0", "3.25.1", "cmake is 3.25.1"), ("16.1.0", "", "cmake is missing"),
+                                ("16.1.0", "4.10.0", "")):
+        for name in ("gcc", "g++"):
+            m.program(name, f"echo '{name} (Debian {gcc}-14) {gcc}'")
+        m.program("cmake", f"echo cmake version {cmake}" if cmake else "exit 127")
+        done = m.run("need_compiler")
+        check((done.returncode != 0) == bool(problem) and problem in done.stderr, done.stderr)
+
+
 def test_dockers_own_packages_stay(m):
     """As apt-get decides on a machine with docker-ce. Nothing is installed, because it only simulates."""
     (m.dir / "status").write_text("\n".join(

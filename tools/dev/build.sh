@@ -14,14 +14,25 @@ as_builder() {
   if user=$(builder); then as "$user" "$@"; else "$@"; fi
 }
 
+# need_compiler: fails unless GCC 16 and CMake 4.4 are installed, or the build folder already knows them.
+need_compiler() {
+  local tool least version
+  ! grep -qs '^CMAKE_CACHE_MAJOR_VERSION:INTERNAL=[4-9]$' "$BUILD_DIR/CMakeCache.txt" || return 0
+  for tool in "${CC:-gcc} 16" "${CXX:-g++} 16" "cmake 4.4"; do
+    least=${tool##* } tool=${tool% *}
+    version=$($tool --version 2>/dev/null | grep -Eom1 '[0-9]+\.[0-9]+\.[0-9]+' | tail -1) || true
+    printf '%s\n' "$least" "$version" | sort -CV ||
+      fail "Coxswain needs GCC 16 and CMake 4.4, but $tool is ${version:-missing}. Install them, for example with tools/dev/install-compiler." \
+        "If GCC 16 has other names here, run: sudo CC=gcc-16 CXX=g++-16 ./dev ... To run a cluster without a compiler, use docker/compose.yaml"
+  done
+}
+
 build_configure() {  # build_configure DIR [cmake options...]
   local dir=$1
   shift
   # A folder that CMake 3 has configured also remembers the compiler of that time.
   if grep -qs '^CMAKE_CACHE_MAJOR_VERSION:INTERNAL=3$' "$dir/CMakeCache.txt"; then set -- --fresh "$@"; fi
   if [ ! -f "$dir/build.ninja" ] || [ $# -gt 0 ]; then
-    command -v cmake >/dev/null ||
-      fail "cmake was not found. Install GCC 16 and CMake 4.4, or use docker/compose.yaml, which needs no compiler on this machine"
     say "  configuring" >&2
     as_builder cmake -S "$COXSWAIN_ROOT" -B "$dir" -G Ninja "$@" >"$dir.configure.log" 2>&1 || {
       tail -20 "$dir.configure.log" >&2

@@ -261,6 +261,7 @@ cluster_start() {
 
 cluster_up() {
   cluster_prepare "$@"
+  [ -n "${AS_BUILT:-}" ] || need_compiler
   STEPS=$((STEPS + 3))
   stage "packages"
   # The build begins on one core, so it can overlap with the installation. build_cluster continues it, and reports its errors.

@@ -79,7 +79,9 @@ test_fuzz() {  # test_fuzz SECONDS [TARGET...]
   [[ "$seconds" =~ ^[1-9][0-9]*$ ]] || fail "usage: ./dev fuzz SECONDS [TARGET...]"
   command -v clang++-22 >/dev/null || fail "fuzzing needs clang 22: apt-get install clang-22 libclang-rt-22-dev"
   mkdir -p "$dir"
+  # By default, clang would use the libstdc++ of Debian's GCC.
   build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_C_COMPILER=clang-22 -DCOXSWAIN_FUZZ=ON \
+    "-DCMAKE_CXX_FLAGS=--gcc-install-dir=$(dirname "$("${CXX:-g++}" -print-libgcc-file-name)")" \
     -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DCOXSWAIN_UNITS=ON
   build_run "$dir" "${names[@]:-coxswain_fuzz_targets}"
   [ ${#names[@]} -gt 0 ] || names=("$dir"/tests/*_fuzz)

@@ -80,7 +80,7 @@ def main():
             packages.add(package)
     for line in (root / "tools/dev/packages-build.txt").read_text().splitlines():
         name = line.split(" ")[0]
-        if name.endswith("-dev") and copyright_of(name):  # headers and static libraries
+        if name.endswith("-dev") and name not in ("dpkg-dev", "libc6-dev") and copyright_of(name):  # headers and static libraries; libc6 is checked above
             packages.add(name)
     for package in sorted(packages):
         problem = check(package, known, copyright_of(package))
