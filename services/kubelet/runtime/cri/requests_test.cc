@@ -59,7 +59,7 @@ TEST_CASE("settings that this machine may lack reach the runtime") {
   CHECK(security.child(16).text(2) == "strict");
   CHECK(security.child(4).text(3) == "spc_t");
   CHECK(security.child(4).text(4) == "s0:c1");
-  CHECK(Reader(config).child(1).map(9) == TextMap{{"pids.max", "77"}});
+  CHECK(Reader(config).child(1).map(9) == cri::TextMap{{"pids.max", "77"}});
   CHECK_FALSE(Reader(linux_config_of(spec)).child(1).has(9));  // runc refuses this field with cgroup v1
   CHECK(Reader(run_sandbox_request({}, {.systemd = true})->bytes()).child(1).child(8).text(1) ==
         "coxswain.slice");
