@@ -8,6 +8,8 @@
 #include <string>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+// A target that keeps threads defines this. It stops them before static objects are destroyed.
+[[gnu::weak]] void finish_fuzz_target();
 
 namespace {
 
@@ -42,6 +44,7 @@ int main(int argc, char** argv) {
       return 1;
     }
   }
+  if (finish_fuzz_target) finish_fuzz_target();
   std::printf("replayed %d inputs\n", inputs);
   return inputs > 0 ? 0 : 1;
 }

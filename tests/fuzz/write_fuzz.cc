@@ -89,15 +89,19 @@ void check_stored(Server& server, const std::string& path) {
   server.expect(status == 200 || status == 409);  // the registry itself updates the status of some kinds
 }
 
+// The inputs share a server. It is not destroyed at exit, because it uses static objects that may be gone by
+// then.
+std::optional<Server>& server = *new std::optional<Server>;
+
 }  // namespace
+
+void finish_fuzz_target() { server.reset(); }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto input = json::parse({reinterpret_cast<const char*>(data), size});
   const api::schema::Resource* resource = resource_of(input);
   if (resource == nullptr) return 0;
   const json::Array& parts = input->as_array();
-  // The inputs share a server. It is not destroyed at exit, because its threads use static objects.
-  static auto& server = *new std::optional<Server>;
   if (!server) server.emplace();
 
   const std::string_view group = resource->group;
