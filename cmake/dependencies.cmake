@@ -26,5 +26,5 @@ if(COXSWAIN_SANITIZE)  # the suppressions for TSan recognise RocksDB by the name
 else()
   get_target_property(rocksdb_archive RocksDB::rocksdb LOCATION)
   target_link_libraries(cox_rocksdb INTERFACE ${rocksdb_archive} ${SNAPPY_ARCHIVE} lz4 zstd bz2 ZLIB::ZLIB)
-  target_link_options(cox_rocksdb INTERFACE LINKER:--exclude-libs=librocksdb.a,--gc-sections)
+  target_link_options(cox_rocksdb INTERFACE LINKER:--exclude-libs=librocksdb.a)
 endif()

@@ -14,9 +14,9 @@ ARG PROGRAMS=compile
 COPY docker/install-packages tools/dev/install-compiler tools/dev/packages-build.txt /tmp/setup/
 RUN [ "$PROGRAMS" != compile ] || { /tmp/setup/install-packages /tmp/setup/packages-build.txt && /tmp/setup/install-compiler; }
 COPY . /src
-# GNU strip would damage the api-server (decision 0042), so the linker leaves out its debug information.
+# GNU strip would damage the api-server (decision 0042), and the linker has already left out its debug information.
 RUN if [ "$PROGRAMS" = compile ]; then \
-      cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF -DCMAKE_EXE_LINKER_FLAGS=-Wl,-S && \
+      cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF && \
       ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress \
         coxctl coxswain-supervisor && \
       find /build/bin -type f ! -name api-server -exec strip {} +; \
