@@ -101,7 +101,7 @@ class Cluster:
         source = ROOT / "tests/e2e/image"
         shutil.copytree(source, rootfs / "app", dirs_exist_ok=True)
         for program in ("udp", "thief", "hide"):
-            subprocess.run(["cc", "-O1", "-static", "-o", rootfs / "app" / program, source / f"{program}.c"], check=True)
+            subprocess.run(["gcc", "-O1", "-static", "-o", rootfs / "app" / program, source / f"{program}.c"], check=True)
         layer = subprocess.run(["tar", "-C", rootfs, "--owner=0", "--group=0", "-c", "."], capture_output=True, check=True).stdout
         self.engine.import_image(name, layer, ["/app/web"])
 

@@ -15,7 +15,8 @@ NO_NETWORK = r"Temporary failure resolving|Could not resolve|Could not connect|N
 def need(*programs):
     for program in programs:
         if not shutil.which(program):
-            raise Skipped(f"{program} is missing: install Node.js 26 and the packages of tools/dev/packages-test.txt")
+            source = "Node.js 26" if program in ("node", "npm") else "the packages of tools/dev/packages-test.txt"
+            raise Skipped(f"{program} is missing: install {source}")
 
 
 def run(folder, *command, **environment):
