@@ -83,6 +83,7 @@ class FollowerStore : public store::Store, public store::HealthReport {
     const std::lock_guard lock(mutex_);
     return {0, 0, needs_restart_};
   }
+  std::uint64_t data_bytes_of(const std::vector<std::string>&) const override { return 0; }
   void set_needs_restart(const std::string& why) {
     const std::lock_guard lock(mutex_);
     needs_restart_ = why;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "libs/store/store.h"
 
@@ -20,12 +21,19 @@ class HealthReport {
  public:
   virtual ~HealthReport() = default;
   virtual StoreHealth health() const = 0;  // any thread
+  // Returns the part of StoreHealth::data_bytes that the keys with these prefixes take. Any thread.
+  virtual std::uint64_t data_bytes_of(const std::vector<std::string>& prefixes) const = 0;
 };
 
 // Returns the health of `store`. A store that does not report its health counts as healthy.
 inline StoreHealth health_of(const Store& store) {
   const auto* const report = dynamic_cast<const HealthReport*>(&store);
   return report == nullptr ? StoreHealth() : report->health();
+}
+
+inline std::uint64_t data_bytes_of(const Store& store, const std::vector<std::string>& prefixes) {
+  const auto* const report = dynamic_cast<const HealthReport*>(&store);
+  return report == nullptr ? 0 : report->data_bytes_of(prefixes);
 }
 
 }  // namespace coxswain::store

@@ -54,6 +54,9 @@ class SealedStore final : public store::Store,
   store::Revision revision() const override { return below_.revision(); }
   store::Stats stats() const override { return below_.stats(); }
   store::StoreHealth health() const override { return store::health_of(below_); }
+  std::uint64_t data_bytes_of(const std::vector<std::string>& prefixes) const override {
+    return store::data_bytes_of(below_, prefixes);
+  }
   store::ChangeFlag change_flag(std::string_view key) override { return store::change_flag_of(below_, key); }
   bool can_pipeline(std::string_view key) const override;
   void txn_after(store::Dependencies dependencies, store::Txn change, TxnDone done) override;

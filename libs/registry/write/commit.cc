@@ -12,6 +12,7 @@
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/managers.h"
 #include "libs/registry/write/namespace.h"
+#include "libs/registry/write/store_share.h"
 #include "libs/store/open.h"
 
 namespace coxswain::registry {
@@ -284,6 +285,7 @@ Outcome plan_commit(Attempt& attempt) {
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
   COX_RETURN_IF_ERROR(check_utf8(attempt));
+  COX_RETURN_IF_ERROR(check_store_share(attempt));
   COX_RETURN_IF_ERROR(use_event_share(attempt, own));
   return outcome;
 }

@@ -18,6 +18,7 @@ struct Index::Node {
   std::atomic<std::uint32_t> refs{1};
   bool leaf = true;
   std::int64_t count = 0;         // the number of entries in this subtree
+  std::uint64_t bytes = 0;        // their bytes_in_memory()
   std::vector<EntryPtr> entries;  // leaf: sorted by key
   std::vector<Node*> children;    // branch: owns one reference to each child
   std::vector<std::string> lows;  // branch: no key of child i is below lows[i]; lows[0] is unused
@@ -55,6 +56,7 @@ Node* own(Node** slot) {
   auto* copy = new Node;
   copy->leaf = node->leaf;
   copy->count = node->count;
+  copy->bytes = node->bytes;
   copy->entries = node->entries;
   copy->summary = node->copy_of_summary();
   copy->lows = node->lows;
@@ -81,6 +83,25 @@ std::int64_t count_of(const Node& node) {
   std::int64_t total = 0;
   for (const Node* child : node.children) total += child->count;
   return total;
+}
+
+// Returns the bytes of the first `count` entries or children.
+std::uint64_t bytes_of_first(const Node& node, std::size_t count) {
+  std::uint64_t total = 0;
+  for (std::size_t i = 0; i < count; ++i)
+    total += node.leaf ? bytes_in_memory(*node.entries[i]) : node.children[i]->bytes;
+  return total;
+}
+
+// Returns the bytes of all entries with smaller keys.
+std::uint64_t bytes_before(const Node* node, std::string_view key) {
+  std::uint64_t before = 0;
+  while (!node->leaf) {
+    const std::size_t i = child_for(*node, key);
+    before += bytes_of_first(*node, i);
+    node = node->children[i];
+  }
+  return before + bytes_of_first(*node, leaf_position(*node, key));
 }
 
 template <typename T>
@@ -114,14 +135,20 @@ Split split_if_full(Node* node, bool grew_at_end) {
   }
   node->count = count_of(*node);
   right->count = count_of(*right);
+  right->bytes = bytes_of_first(*right, right->size());
+  node->bytes -= right->bytes;
   return split;
 }
 
-Split insert(Node* node, EntryPtr entry, bool* added) {
+// `replaced_bytes` stays 0 if the key is new.
+Split insert(Node* node, EntryPtr entry, std::uint64_t* replaced_bytes) {
   bool at_end = false;
+  node->bytes += bytes_in_memory(*entry);
   if (node->leaf) {
     const std::size_t i = leaf_position(*node, entry->key);
     if (i < node->entries.size() && node->entries[i]->key == entry->key) {
+      *replaced_bytes = bytes_in_memory(*node->entries[i]);
+      node->bytes -= *replaced_bytes;
       node->entries[i] = std::move(entry);
       node->summary.replace(i);
       return {};
@@ -131,10 +158,9 @@ Split insert(Node* node, EntryPtr entry, bool* added) {
       node->entries.reserve(node->entries.size() + kSpare);
     node->entries.insert(node->entries.begin() + static_cast<std::ptrdiff_t>(i), std::move(entry));
     node->summary.insert(i);
-    *added = true;
   } else {
     const std::size_t i = child_for(*node, entry->key);
-    Split split = insert(own(&node->children[i]), std::move(entry), added);
+    Split split = insert(own(&node->children[i]), std::move(entry), replaced_bytes);
     if (split.right != nullptr) {
       at_end = i + 1 == node->children.size();
       const auto next = static_cast<std::ptrdiff_t>(i + 1);
@@ -142,7 +168,8 @@ Split insert(Node* node, EntryPtr entry, bool* added) {
       node->lows.insert(node->lows.begin() + next, std::move(split.low));
     }
   }
-  node->count += *added ? 1 : 0;
+  node->count += *replaced_bytes == 0 ? 1 : 0;
+  node->bytes -= *replaced_bytes;
   return split_if_full(node, at_end);
 }
 
@@ -156,15 +183,17 @@ void merge_children(Node* branch, std::size_t i) {
   move_tail(&right->children, &left->children, 0);
   move_tail(&right->lows, &left->lows, 0);
   left->count += right->count;
+  left->bytes += right->bytes;
   release(right);
   const auto gone = static_cast<std::ptrdiff_t>(i + 1);
   branch->children.erase(branch->children.begin() + gone);
   branch->lows.erase(branch->lows.begin() + gone);
 }
 
-// `key` must be in the subtree of `node`.
-void remove(Node* node, std::string_view key) {
+// `key` must be in the subtree of `node`, and its entry must have `bytes`.
+void remove(Node* node, std::string_view key, std::uint64_t bytes) {
   --node->count;
+  node->bytes -= bytes;
   if (node->leaf) {
     const std::size_t i = leaf_position(*node, key);
     node->entries.erase(node->entries.begin() + static_cast<std::ptrdiff_t>(i));
@@ -173,7 +202,7 @@ void remove(Node* node, std::string_view key) {
   }
   const std::size_t i = child_for(*node, key);
   Node* child = own(&node->children[i]);
-  remove(child, key);
+  remove(child, key, bytes);
   if (child->size() >= kMergeBelow) return;
   if (i + 1 < node->children.size()) merge_children(node, i);
   if (i > 0) merge_children(node, i - 1);
@@ -261,20 +290,22 @@ EntryPtr Index::find(std::string_view key) const {
 
 void Index::put(EntryPtr entry) {
   if (root_ == nullptr) root_ = new Node;
-  bool added = false;
-  Split split = insert(own(&root_), std::move(entry), &added);
+  std::uint64_t replaced_bytes = 0;
+  Split split = insert(own(&root_), std::move(entry), &replaced_bytes);
   if (split.right == nullptr) return;
   auto* root = new Node;
   root->leaf = false;
   root->count = root_->count + split.right->count;
+  root->bytes = root_->bytes + split.right->bytes;
   root->children = {root_, split.right};
   root->lows = {std::string(), std::move(split.low)};
   root_ = root;
 }
 
 bool Index::erase(std::string_view key) {
-  if (find(key) == nullptr) return false;
-  remove(own(&root_), key);
+  const EntryPtr entry = find(key);
+  if (entry == nullptr) return false;
+  remove(own(&root_), key, bytes_in_memory(*entry));
   while (!root_->leaf && root_->children.size() == 1) {
     Node* only = retain(root_->children.front());
     release(root_);
@@ -310,6 +341,14 @@ std::int64_t Index::count_prefix(std::string_view prefix) const {
   if (!contains_prefix(prefix)) return 0;
   const std::string end = prefix_end(prefix);
   return (end.empty() ? size() : rank(end)) - rank(prefix);
+}
+
+std::uint64_t Index::bytes() const { return root_ == nullptr ? 0 : root_->bytes; }
+
+std::uint64_t Index::bytes_of_prefix(std::string_view prefix) const {
+  if (!contains_prefix(prefix)) return 0;
+  const std::string end = prefix_end(prefix);
+  return (end.empty() ? bytes() : bytes_before(root_, end)) - bytes_before(root_, prefix);
 }
 
 void Index::scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const {

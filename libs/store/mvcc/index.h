@@ -1,6 +1,7 @@
 // The ordered index of keys to their current versions: a persistent B+tree. Copying it is O(1) and gives a
 // snapshot that later writes to the original never touch: a writer copies the few nodes on its path that a
-// snapshot still shares, and changes the other nodes in place. Counts in the nodes make rank O(log n).
+// snapshot still shares, and changes the other nodes in place. Sums in the nodes give the number and the
+// bytes of the entries of a prefix in O(log n).
 //
 // Threads: one Index object is not synchronised; copies of it may be used and dropped by other threads.
 #pragma once
@@ -12,6 +13,14 @@
 #include "libs/store/store.h"
 
 namespace coxswain::store {
+
+// Estimates the memory of a key and its value, including the index entry and derived data.
+constexpr std::uint64_t bytes_in_memory(std::size_t key_bytes, std::size_t value_bytes) {
+  return key_bytes + value_bytes + 200;
+}
+inline std::uint64_t bytes_in_memory(const Entry& entry) {
+  return bytes_in_memory(entry.key.size(), entry.value.size());
+}
 
 class Index {
  public:
@@ -27,6 +36,8 @@ class Index {
   std::int64_t size() const;
   std::int64_t rank(std::string_view key) const;  // how many keys are smaller
   std::int64_t count_prefix(std::string_view prefix) const;
+  std::uint64_t bytes() const;  // bytes_in_memory() of all entries
+  std::uint64_t bytes_of_prefix(std::string_view prefix) const;
   // This is cheaper than counting the keys. It matters because admission lists several resources for each
   // write, and most of these lists are empty.
   bool contains_prefix(std::string_view prefix) const;

@@ -99,6 +99,31 @@ struct Query {
   Sieve sieve;
 };
 
+TEST_CASE("the index and its snapshots know the bytes of each prefix") {
+  const auto random = seeded_random(4);
+  Index index, snapshot;
+  for (int step = 0; step < 80'000; ++step) {
+    const std::string key = key_of(random->below(9000));
+    if (random->below(20) < ((step / 20'000) % 2 == 1 ? 19u : 1u))
+      index.erase(key);
+    else
+      index.put(make_entry(key, std::string(random->below(300), 'v'), 1, 1, 1));
+    if (step % 200 != 0) continue;
+    const std::string prefix = key.substr(0, random->below(key.size() + 1));
+    for (const Index* each : {&index, &snapshot}) {
+      std::uint64_t all = 0, of_prefix = 0;
+      each->scan("", [&](const EntryPtr& e) {
+        all += bytes_in_memory(*e);
+        if (e->key.starts_with(prefix)) of_prefix += bytes_in_memory(*e);
+        return true;
+      });
+      REQUIRE(each->bytes() == all);
+      REQUIRE(each->bytes_of_prefix(prefix) == of_prefix);
+    }
+    snapshot = index;
+  }
+}
+
 TEST_CASE("a sieve never hides a wanted entry of a changing index or of its snapshots") {
   const auto random = seeded_random(3);
   Index index, snapshots[3];

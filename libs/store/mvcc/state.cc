@@ -20,7 +20,6 @@ void State::replace(State&& other) {
   index_ = std::move(other.index_);
   revision_ = other.revision_;
   compacted_ = other.compacted_;
-  data_bytes_ = other.data_bytes_;
 }
 
 State::Plan State::plan(Command command) const {
@@ -76,13 +75,10 @@ void State::commit(const Plan& plan) {
   }
   COX_CHECK(plan.result.revision > revision_);
   for (const EventPtr& event : plan.events) {
-    if (event->previous != nullptr) data_bytes_ -= std::min(data_bytes_, bytes_in_memory(*event->previous));
-    if (event->type == Event::Type::kPut) {
-      data_bytes_ += bytes_in_memory(*event->entry);
+    if (event->type == Event::Type::kPut)
       index_.put(event->entry);
-    } else {
+    else
       index_.erase(event->entry->key);
-    }
   }
   revision_ = plan.result.revision;
 }
@@ -94,7 +90,7 @@ State::Snapshot State::snapshot() const {
 
 std::uint64_t State::data_bytes() const {
   const std::lock_guard lock(mutex_);
-  return data_bytes_;
+  return index_.bytes();
 }
 
 EntryPtr State::find(std::string_view key, Revision* revision, Revision* compacted) const {

@@ -18,14 +18,6 @@ namespace coxswain::store {
 
 using EventPtr = std::shared_ptr<const Event>;
 
-// Estimates the memory of a key and its value, including the index entry and derived data.
-constexpr std::uint64_t bytes_in_memory(std::size_t key_bytes, std::size_t value_bytes) {
-  return key_bytes + value_bytes + 200;
-}
-inline std::uint64_t bytes_in_memory(const Entry& entry) {
-  return bytes_in_memory(entry.key.size(), entry.value.size());
-}
-
 class State {
  public:
   struct Snapshot {
@@ -43,10 +35,7 @@ class State {
   };
 
   // For startup only: load the entries in key order, then set the position of the state.
-  void load(EntryPtr entry) {
-    data_bytes_ += bytes_in_memory(*entry);
-    index_.put(std::move(entry));
-  }
+  void load(EntryPtr entry) { index_.put(std::move(entry)); }
   void load_revisions(Revision revision, Revision compacted);
 
   // Replaces the whole state by another one; writer only.
@@ -66,7 +55,6 @@ class State {
   Index index_;
   Revision revision_ = 0;
   Revision compacted_ = 0;
-  std::uint64_t data_bytes_ = 0;
 };
 
 // An overlay replaces some keys of a state in a read (null: the key is absent). It serves reads of revisions

@@ -88,4 +88,11 @@ StoreHealth Replica::health() const {
   return {state_.data_bytes(), max_data_bytes_, restart_helps ? reason_ : std::string()};
 }
 
+std::uint64_t Replica::data_bytes_of(const std::vector<std::string>& prefixes) const {
+  const State::Snapshot now = state_.snapshot();
+  std::uint64_t bytes = 0;
+  for (const std::string& prefix : prefixes) bytes += now.index.bytes_of_prefix(prefix);
+  return bytes;
+}
+
 }  // namespace coxswain::store

@@ -77,6 +77,7 @@ class Replica : public Store,
   Stats stats() const override;
   ChangeFlag change_flag(std::string_view key) override { return hub_->change_flag(key); }
   StoreHealth health() const override;
+  std::uint64_t data_bytes_of(const std::vector<std::string>& prefixes) const override;
   bool can_pipeline(std::string_view key) const override;
   void txn_after(Dependencies dependencies, Txn txn, TxnDone done) override;
 

@@ -1,0 +1,57 @@
+#include "libs/registry/write/store_share.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "libs/store/health.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kSmallGrowthBytes = 4096;
+
+// The control plane must be able to create its Leases, and an administrator must be able to repair anything.
+bool has_no_share(const Attempt& attempt) {
+  const std::string& ns = attempt.operation.ns;
+  return !attempt.resource().namespaced || ns == "kube-system" || ns == "kube-node-lease" ||
+         std::ranges::contains(attempt.call.user.groups, "system:masters");
+}
+
+std::uint64_t bytes_of_namespace(const Call& call, const std::string& ns) {
+  std::vector<std::string> prefixes;
+  for (const CatalogueEntry& kind : call.catalogue->entries()) {
+    if (kind.resource->namespaced) prefixes.push_back(key_prefix(*kind.resource, ns));
+  }
+  // Several versions or groups of a kind share their keys.
+  std::ranges::sort(prefixes);
+  prefixes.erase(std::ranges::unique(prefixes).begin(), prefixes.end());
+  return store::data_bytes_of(call.core.store, prefixes);
+}
+
+std::string in_kibibytes(std::uint64_t bytes) { return std::to_string(bytes >> 10) + " KiB"; }
+
+}  // namespace
+
+api::ApiResult<void> check_store_share(const Attempt& attempt) {
+  if (attempt.removes || attempt.txn.deletes) return {};
+  const std::size_t bytes = attempt.txn.ops.front().value.size();
+  const std::size_t before = attempt.current == nullptr ? 0 : attempt.current->value.size();
+  if (bytes <= before || has_no_share(attempt)) return {};
+  const store::StoreHealth health = store::health_of(attempt.call.core.store);
+  // A full store decides by itself. An external etcd reports no limit.
+  if (health.data_bytes >= health.max_data_bytes) return {};
+  const std::size_t growth = bytes - before;
+  const std::uint64_t free = health.max_data_bytes - health.data_bytes;
+  const std::uint64_t share = share_of_namespace(free, before != 0 && growth <= kSmallGrowthBytes);
+  if (health.data_bytes + growth <= share) return {};
+  const std::uint64_t used = bytes_of_namespace(attempt.call, attempt.operation.ns);
+  if (used + growth <= share) return {};
+  return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
+                        "the objects of the namespace " + attempt.operation.ns + " take " +
+                            in_kibibytes(used) + " of the store, and the remaining " + in_kibibytes(free) +
+                            " are kept for other namespaces: delete objects, or ask an administrator to "
+                            "raise --store-memory-quota-bytes of the api-server");
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,81 @@
+#include "libs/registry/test_cluster.h"
+#include "libs/store/health.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::uint64_t kQuotaBytes = 8 << 20;
+
+struct SmallStore : Cluster {
+  SmallStore() {
+    registry.reset();
+    store = store::open_memory_store({.limits = {.max_data_bytes = kQuotaBytes}}).value();
+    restart({.authorize = false});
+    for (const std::string name : {"greedy", "modest"})
+      json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":")" + name + R"("}})");
+  }
+
+  std::shared_ptr<LocalExchange> as_tenant(const std::string& method, const std::string& path,
+                                           const std::string& body = {}) {
+    return send(method, "/api/v1/namespaces/" + path, body,
+                method == "PATCH" ? "application/merge-patch+json" : "application/json",
+                {{"Impersonate-User", "tenant"}});
+  }
+
+  // Creates objects of two kinds in turn. Returns the first refusal.
+  std::shared_ptr<LocalExchange> fill(const std::string& ns) {
+    for (int i = 0;; ++i) {
+      const auto answer = as_tenant("POST", ns + (i % 2 == 0 ? "/configmaps" : "/secrets"),
+                                    object_with("o" + std::to_string(i), 40'000));
+      if (answer->status() != 201) return answer;
+    }
+  }
+
+  static std::string object_with(const std::string& name, std::size_t bytes) {
+    return R"({"metadata":{"name":")" + name + R"(","finalizers":["example.com/a"]},"data":{"a":")" +
+           std::string(bytes, 'A') + R"("}})";
+  }
+  double used_part() const { return static_cast<double>(store::health_of(*store).data_bytes) / kQuotaBytes; }
+};
+
+TEST_CASE("one namespace cannot fill the store") {
+  SmallStore cluster;
+  const auto refusal = cluster.fill("greedy");
+  REQUIRE(refusal->status() == 403);
+  CHECK_THAT(refusal->body(), Catch::Contains("are kept for other namespaces: delete objects"));
+  CHECK(cluster.used_part() == Approx(0.76).margin(0.02));
+
+  SECTION("other namespaces and administrators can still create objects") {
+    const std::string large = SmallStore::object_with("large", 400'000);
+    CHECK(cluster.as_tenant("POST", "modest/configmaps", large)->status() == 201);
+    CHECK(cluster.as_tenant("POST", "greedy/configmaps", large)->status() == 403);
+    cluster.json("POST", "/api/v1/namespaces/greedy/configmaps", 201, large);
+  }
+  SECTION("small changes have a larger share, which also leaves room for others") {
+    CHECK(
+        cluster.as_tenant("PATCH", "greedy/configmaps/o0", SmallStore::object_with("o0", 99'000))->status() ==
+        403);
+    int status = 200;
+    for (std::size_t i = 0; status == 200; ++i) {
+      const std::string name = "o" + std::to_string(2 * (i % 50));
+      const std::string larger = SmallStore::object_with(name, 44'000 + 4'000 * (i / 50));
+      status = cluster.as_tenant("PATCH", "greedy/configmaps/" + name, larger)->status();
+    }
+    CHECK(status == 403);
+    CHECK(cluster.used_part() == Approx(0.88).margin(0.02));
+    CHECK(cluster.as_tenant("POST", "modest/configmaps", SmallStore::object_with("a", 9))->status() == 201);
+    // A deletion makes this object larger, because it has a finalizer.
+    CHECK(cluster.as_tenant("DELETE", "greedy/configmaps/o0")->status() == 200);
+  }
+  SECTION("deletions make room again") {
+    for (const std::string path : {"greedy/configmaps/o0", "greedy/configmaps/o2"}) {
+      CHECK(cluster.as_tenant("DELETE", path)->status() == 200);
+      CHECK(cluster.as_tenant("PATCH", path, R"({"metadata":{"finalizers":null}})")->status() == 200);
+    }
+    CHECK(cluster.as_tenant("POST", "greedy/configmaps", SmallStore::object_with("new", 40'000))->status() ==
+          201);
+  }
+}
+
+}  // namespace
+}  // namespace coxswain::registry
