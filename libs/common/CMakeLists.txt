@@ -18,7 +18,7 @@ coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 coxswain_library(files SRCS files/control_groups.cc files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
 coxswain_test(files_test SRCS files/files_test.cc DEPS cox_files)
 
-coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc base/token_bucket_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc json/series_projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/lanes_test.cc threads/stream_threads_test.cc
+coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc base/token_bucket_test.cc json/compact_text_test.cc json/json_test.cc json/projection_test.cc json/series_projection_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/keyed_locks_test.cc threads/lanes_test.cc threads/stream_threads_test.cc
               DEPS cox_base cox_json cox_metrics cox_threads)
 
 add_subdirectory(pki)

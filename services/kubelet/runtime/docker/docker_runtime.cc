@@ -18,6 +18,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
+#include "libs/common/threads/keyed_locks.h"
 #include "services/kubelet/runtime/docker/attach_sessions.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
@@ -551,10 +552,13 @@ class DockerRuntime : public Runtime {
   Result<void> cover_before_command(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const std::optional<std::string> mount, place_of_users(container));
     if (!mount) return {};
-    const Result<void> covered = [&] {
-      const std::lock_guard lock(cover_mutex_);
-      return cover_users(*mount);
-    }();
+    // A container can make the mount wait, by keeping the kernel's lock of its root folder. That must hold up
+    // no other container, and only one thread.
+    const KeyedLocks::Lock lock = cover_locks_.lock(container, kSignalTimeoutMs);
+    if (lock == nullptr)
+      return make_error(ErrorCode::kDeadlineExceeded,
+                        "the root folder of the container is busy, so no command can start; try again");
+    const Result<void> covered = cover_users(*mount);
     if (covered.ok()) return {};
     if (is_mount_point(*mount) && covered.error().code != ErrorCode::kUnimplemented) return covered;
     if (!said_uncovered_ && place_of_users(container).value_or(std::nullopt) &&
@@ -766,7 +770,7 @@ class DockerRuntime : public Runtime {
   AttachSessions attaches_{client_};
   DockerLogs logs_{client_};
   NetworkTurns network_turns_;
-  std::mutex cover_mutex_;
+  KeyedLocks cover_locks_;  // by container
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;
   std::string pause_image_;  // the id, because the tag may move to another image; guarded by mutex_
