@@ -24,11 +24,11 @@
 #include "services/kubelet/server/command_session.h"
 #include "services/kubelet/server/log_query.h"
 #include "services/kubelet/server/port_forward.h"
+#include "services/kubelet/server/stream_slots.h"
 
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::size_t kMaxStreams = api::kPodStreamsOfKubelet;
 constexpr std::int64_t kRefusedReviewMs = 1'000;
 constexpr std::size_t kMaxUsageReaders = 16;
 constexpr std::int64_t kFirstErrorMs = 500;       // how long a followed log waits for an early error
@@ -155,10 +155,11 @@ class ServerImpl : public KubeletServer {
     if (request.path == "/metrics/resource" || request.path == "/stats/summary")
       return report_usage(exchange);
     if (parts.size() == 5 && parts[1] == "containerLogs") {
-      if (streams_.running() >= kMaxStreams) return answer(*exchange, 429, "too many log streams\n");
+      const StreamSlots::Slot slot = take_slot(*exchange, parts[2]);
+      if (slot == nullptr) return;
       auto query = parse_log_query(request, system_clock().unix_ms());
       if (!query.ok()) return answer(*exchange, 400, query.error().message + "\n");
-      streams_.run([this, exchange, parts, query = *query] {
+      streams_.run([this, exchange, parts, slot, query = *query] {
         stream_logs(exchange, parts[2], parts[3], parts[4], query);
       });
       return;
@@ -198,36 +199,47 @@ class ServerImpl : public KubeletServer {
     return make_error(ErrorCode::kInternal, "container not found (\"" + container + "\"): it is not running");
   }
 
+  // Answers 429 and returns null if the namespace has no free slot.
+  StreamSlots::Slot take_slot(http::Exchange& exchange, const std::string& ns) {
+    StreamSlots::Slot slot = stream_slots_.take(ns);
+    if (slot == nullptr)
+      answer(exchange, 429,
+             "the pods of this namespace have too many open logs and connections on their node\n");
+    return slot;
+  }
+
   // Runs `session` in its own thread, until it ends or the client disconnects.
   template <typename Session, typename Body>
-  void run_session(const std::shared_ptr<http::Exchange>& exchange,
+  void run_session(const std::shared_ptr<http::Exchange>& exchange, const std::string& ns,
                    const Result<std::shared_ptr<Session>>& session, Body body) {
     if (!session.ok()) return answer_error(*exchange, session.error());
-    if (streams_.running() >= kMaxStreams)
-      return answer(*exchange, 429, "too many open connections to pods\n");
-    streams_.run([session = *session, body] { body(*session); }, [session = *session] { session->leave(); });
+    const StreamSlots::Slot slot = take_slot(*exchange, ns);
+    if (slot == nullptr) return;
+    streams_.run([session = *session, slot, body] { body(*session); },
+                 [session = *session] { session->leave(); });
   }
 
   // The path segments are "", "exec" or "attach", namespace, pod and container.
   void run_command(const std::shared_ptr<http::Exchange>& exchange, const std::vector<std::string>& path) {
-    run_session(exchange, CommandSession::make(exchange), [this, exchange, path](CommandSession& session) {
-      const Result<ObservedContainer> container = find_running(path[2], path[3], path[4]);
-      if (!container.ok()) return answer_error(*exchange, container.error());
-      if (!session.open()) return;
-      if (path[1] == "attach") {
-        const Result<void> attached = runtime_.attach(container->id, session);
-        return session.finish(attached.ok() ? Result<int>(0) : attached.error());
-      }
-      std::vector<std::string> command;
-      for (const auto& [name, value] : exchange->request().query)
-        if (name == "command") command.push_back(value);
-      session.finish(runtime_.exec(container->id, command, session));
-    });
+    run_session(exchange, path[2], CommandSession::make(exchange),
+                [this, exchange, path](CommandSession& session) {
+                  const Result<ObservedContainer> container = find_running(path[2], path[3], path[4]);
+                  if (!container.ok()) return answer_error(*exchange, container.error());
+                  if (!session.open()) return;
+                  if (path[1] == "attach") {
+                    const Result<void> attached = runtime_.attach(container->id, session);
+                    return session.finish(attached.ok() ? Result<int>(0) : attached.error());
+                  }
+                  std::vector<std::string> command;
+                  for (const auto& [name, value] : exchange->request().query)
+                    if (name == "command") command.push_back(value);
+                  session.finish(runtime_.exec(container->id, command, session));
+                });
   }
 
   void forward_ports(const std::shared_ptr<http::Exchange>& exchange, const std::string& ns,
                      const std::string& pod) {
-    run_session(exchange, PortForward::make(exchange), [this, exchange, ns, pod](PortForward& session) {
+    run_session(exchange, ns, PortForward::make(exchange), [this, exchange, ns, pod](PortForward& session) {
       const Result<ObservedContainer> any = find_any_running(ns, pod);
       if (!any.ok()) return answer_error(*exchange, any.error());
       // The container is looked up for each connection: after it exits, the kernel may reuse its PID, perhaps
@@ -311,6 +323,7 @@ class ServerImpl : public KubeletServer {
   Runtime& runtime_;
   std::atomic<std::size_t> forwarded_connections_ = 0;
   std::stop_source stop_;
+  StreamSlots stream_slots_{api::kPodStreamsOfKubelet};
   StreamThreads streams_;
   std::string node_name_;
   UsageMeter meter_;

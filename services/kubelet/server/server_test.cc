@@ -177,6 +177,38 @@ TEST_CASE("server: a log that cannot be read to its end does not look complete")
   CHECK_FALSE(client->send(get("/containerLogs/default/db/c")).ok());
 }
 
+TEST_CASE("server: threads that outlive their clients cannot take the slots of other namespaces") {
+  struct HangingLogs : FakeRuntime {
+    using FakeRuntime::FakeRuntime;
+    Result<void> logs(const std::string&, const LogOptions&,
+                      const std::function<bool(std::string_view)>& sink, std::stop_token) override {
+      sink("line\n");
+      is_hanging.wait(true);
+      return {};
+    }
+    std::atomic<bool> is_hanging = true;
+  };
+  SharedManualClock clock;
+  HangingLogs runtime(clock);
+  const Served served(runtime);
+  start_container(runtime, served.pods);
+  const auto client = served.client(kApiServer, "system:masters");
+  const auto open_and_leave = [&](const std::string& ns) {
+    const auto answer =
+        client->stream(get("/containerLogs/" + ns + "/db/c"), nullptr, [](auto) { return false; });
+    return answer.ok() ? answer->status : 0;
+  };
+  int opened = 0;
+  while (opened < 1'000 && open_and_leave("default") == 200) ++opened;
+  CHECK(opened == 256);
+  CHECK(open_and_leave("default") == 429);
+  CHECK(open_and_leave("other") == 404);
+  runtime.is_hanging = false;
+  runtime.is_hanging.notify_all();
+  for (int i = 0; i < 3'000 && open_and_leave("default") != 200; ++i) sleep_for_ms(10, {});
+  CHECK(open_and_leave("default") == 200);
+}
+
 TEST_CASE("server: a client uses the streams of a command") {
   SharedManualClock clock;
   FakeRuntime runtime(clock);
