@@ -282,5 +282,23 @@ def test_pods_and_services(s):
     equal(s.call("GET", f"{DEFAULT}/pods/p/proxy/").status, 400, "an address of the api-server's machine")
 
 
+def test_many_requests_do_not_parse_large_objects_at_the_same_time(s):
+    def peak_mib():
+        return next(int(line.split()[1]) for line in open(f"/proc/{s.process.pid}/status") if line.startswith("VmHWM")) / 1024
+
+    names = [f"large{i}" for i in range(24)]  # more than the cache of parsed objects holds
+    for name in names:
+        created(s, f"{DEFAULT}/pods", {"metadata": {"name": name}, "spec": {"containers": [{"name": "c", "image": "i", "args": [""] * 180_000}]}})
+        patch(s, f"{DEFAULT}/pods/{name}/status", {"status": {"podIP": "169.254.0.1"}})
+    eve = user(s, "eve", {"apiGroups": [""], "resources": ["pods/proxy"], "verbs": ["get"]})
+    connections, before = [s.connect(eve, 120) for _ in range(120)], peak_mib()
+    for connection in connections:
+        connection.connect()
+    for number, connection in enumerate(connections):
+        connection.request("GET", f"{DEFAULT}/pods/{names[number % len(names)]}/proxy/")
+    check({connection.getresponse().status for connection in connections} <= {400, 429}, "the address is refused")
+    check(peak_mib() - before < 200, f"the peak has risen from {before} to {peak_mib()} MiB")
+
+
 if __name__ == "__main__":
     main(globals())

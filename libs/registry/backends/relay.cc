@@ -12,6 +12,7 @@
 #include "libs/registry/backends/links.h"
 #include "libs/registry/backends/relayed_headers.h"
 #include "libs/registry/request/deadline.h"
+#include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -221,11 +222,15 @@ void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult
                 "; try again when one has ended",
             1));
   }
-  run_backend_stream(call, std::move(place), [find = std::move(find)](BackendStream& stream) {
-    const api::ApiResult<Backend> backend = find(*stream.call);
-    if (!backend.ok()) return respond_status(stream.call, backend.error());
-    pass_request(stream, *backend);
-  });
+  // `find` may parse large objects. A user has few workers, but many threads for streams.
+  const auto start = [call, place = std::move(place), find = std::move(find)] {
+    api::ApiResult<Backend> backend = find(*call);
+    if (!backend.ok()) return respond_status(call, backend.error());
+    run_backend_stream(call, place,
+                       [found = *std::move(backend)](BackendStream& stream) { pass_request(stream, found); });
+  };
+  if (call->on_worker) return start();
+  continue_on_worker(call, lane_of(*call), start);
 }
 
 }  // namespace coxswain::registry

@@ -23,8 +23,8 @@ struct Backend {
   std::int64_t timeout_ms = 0;  // 0: the request ends only when its client disconnects
 };
 
-// The request holds a slot of `places` until it ends. `find` runs on the request's own thread, so it may
-// block. `destination` is for UserPlaces::take().
+// The request holds a slot of `places` until it ends. `find` runs on a worker, and the rest
+// on a thread of its own. `destination` is for UserPlaces::take().
 void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find,
            const std::string& destination = {});
 

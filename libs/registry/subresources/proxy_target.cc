@@ -4,12 +4,15 @@
 #include <memory>
 #include <utility>
 
+#include "libs/api/meta/names.h"
 #include "libs/api/rules/addresses.h"
 #include "libs/api/rules/quota_usage.h"
 #include "libs/common/base/host_port.h"
 #include "libs/common/base/own_addresses.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/json/projection.h"
 #include "libs/registry/backends/service_address.h"
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/registry/system/service_cidrs.h"
@@ -100,6 +103,23 @@ api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const 
   if (!object.ok()) return status_of_store_error(object.error());
   if (*object == nullptr) return api::not_found({"", resource}, name);
   return *object;
+}
+
+api::ApiResult<json::Value> read_addresses_of_pod(const Call& call, const std::string& name) {
+  static const json::Projection fields = [] {
+    json::Projection made;
+    for (const char* path : {"metadata.deletionTimestamp", "metadata.deletionGracePeriodSeconds",
+                             "status.phase", "status.podIP", "status.podIPs"})
+      made.add(path);
+    return made;
+  }();
+  if (!api::check_path_segment(name).empty()) return api::not_found({"", "pods"}, name);
+  const Result<store::EntryPtr> entry =
+      call.core.store.get("/registry/core/pods/" + call.info.ns + "/" + name);
+  if (!entry.ok()) return status_of_read_error(entry.error(), {"", "pods"}, name);
+  std::string text;
+  fields.copy((*entry)->value, text);
+  return decode_stored(text);
 }
 
 bool has_lost_address(const json::Value& pod, std::int64_t now_unix_ms) {

@@ -41,6 +41,10 @@ api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const st
 api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
                                                         const std::string& name);
 
+// Reads only the fields of a pod that has_lost_address() needs, and its addresses. A request for a Service
+// may look at a hundred pods, and their other fields can be large.
+api::ApiResult<json::Value> read_addresses_of_pod(const Call& call, const std::string& name);
+
 // Whether the pod has ended, or should have ended after its deletion. The address in its status may then
 // belong to the pod of another user.
 bool has_lost_address(const json::Value& pod, std::int64_t now_unix_ms);

@@ -15,11 +15,13 @@ std::string first_port(const json::Value& pod) {
 }
 
 api::ApiResult<http::ClientOptions> find_server(const Call& call, const ProxyName& named) {
-  COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer pod, read_core_object(call, "pods", named.name));
-  const std::string ip = pod->get_string_path({"status", "podIP"});
-  if (ip.empty() || has_lost_address(*pod, call.core.clock.unix_ms()))
+  COX_ASSIGN_OR_RETURN(const json::Value addresses, read_addresses_of_pod(call, named.name));
+  const std::string ip = addresses.get_string_path({"status", "podIP"});
+  if (ip.empty() || has_lost_address(addresses, call.core.clock.unix_ms()))
     return api::bad_request("address not allowed: pod " + named.name + " is not running");
-  return client_of_address(call, named.scheme, ip, named.port.empty() ? first_port(*pod) : named.port);
+  if (!named.port.empty()) return client_of_address(call, named.scheme, ip, named.port);
+  COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer pod, read_core_object(call, "pods", named.name));
+  return client_of_address(call, named.scheme, ip, first_port(*pod));
 }
 
 void handle(const CallPtr& call) { relay_to(call, find_server); }

@@ -14,12 +14,12 @@ constexpr std::size_t kMostTries = 100;
 // Users write Endpoints. So an address counts only if a pod of the same namespace has it.
 bool is_own_pod(const Call& call, const json::Value& address) {
   if (address.get_string_path({"targetRef", "namespace"}) != call.info.ns) return false;
-  const api::ApiResult<ParsedObjects::Pointer> pod =
-      read_core_object(call, "pods", address.get_string_path({"targetRef", "name"}));
-  if (!pod.ok() || has_lost_address(**pod, call.core.clock.unix_ms())) return false;
+  const api::ApiResult<json::Value> pod =
+      read_addresses_of_pod(call, address.get_string_path({"targetRef", "name"}));
+  if (!pod.ok() || has_lost_address(*pod, call.core.clock.unix_ms())) return false;
   const std::string ip = address.get_string("ip");
-  const json::Array& all = json::list_at_path(**pod, {"status", "podIPs"});
-  return (*pod)->get_string_path({"status", "podIP"}) == ip ||
+  const json::Array& all = json::list_at_path(*pod, {"status", "podIPs"});
+  return pod->get_string_path({"status", "podIP"}) == ip ||
          std::any_of(all.begin(), all.end(),
                      [&](const json::Value& one) { return one.get_string("ip") == ip; });
 }
