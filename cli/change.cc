@@ -37,6 +37,10 @@ Change::Answer from_source(Change::Answer answer, const char* doing, const Item&
 
 }  // namespace
 
+api::ApiResult<json::Value> WriteRequest::send(client::ApiClient& api) const {
+  return api.raw(method, target, json::write(body), content_type);
+}
+
 std::vector<Argument> change_arguments(ChangeOptions& options, unsigned flags) {
   if ((flags & kValidateFlag) != 0) options.validate = "strict";
   const std::pair<ChangeFlags, Argument> all[] = {
@@ -105,11 +109,14 @@ json::Value Change::to_send(const Item& item) const {
 }
 
 Change::Answer Change::create(client::ApiClient& api, const Item& item) const {
+  if (dry_run_ == DryRun::kClient) return to_send(item);
+  return from_source(creation_of(item).send(api), "creating", item);
+}
+
+WriteRequest Change::creation_of(const Item& item) const {
   json::Value object = to_send(item);
-  if (dry_run_ == DryRun::kClient) return object;
   if (json::Value* metadata = object.find("metadata")) metadata->erase("resourceVersion");
-  return from_source(api.raw("POST", item.kind->info().path(item.ns) + query(), json::write(object)),
-                     "creating", item);
+  return {"POST", item.kind->info().path(item.ns) + query(), std::move(object)};
 }
 
 Change::Answer Change::replace(client::ApiClient& api, const Item& item) const {
@@ -133,11 +140,15 @@ Change::Answer Change::patch(client::ApiClient* api, const Item& item, client::P
     Answer patched = patch_locally(item.object, type, body);
     return patched.ok() ? std::move(patched) : own_error(patched.error().message);
   }
+  return patch_of(item, type, body).send(*api);
+}
+
+WriteRequest Change::patch_of(const Item& item, client::PatchType type, json::Value body) const {
   const std::string format = type == client::PatchType::kJson    ? "json"
                              : type == client::PatchType::kMerge ? "merge"
                                                                  : "strategic-merge";
-  return api->raw("PATCH", item.path(options_.subresource) + query(), json::write(body),
-                  "application/" + format + "-patch+json");
+  return {"PATCH", item.path(options_.subresource) + query(), std::move(body),
+          "application/" + format + "-patch+json"};
 }
 
 int Change::report(Answer answer, const std::string& operation) {

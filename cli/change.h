@@ -46,6 +46,15 @@ std::vector<Argument> change_arguments(ChangeOptions& options,
 
 enum class DryRun : std::uint8_t { kNone, kClient, kServer };
 
+// A write that is sent alone, or as a part of a transaction.
+struct WriteRequest {
+  std::string method, target;
+  json::Value body;
+  std::string content_type = "application/json";
+
+  api::ApiResult<json::Value> send(client::ApiClient& api) const;
+};
+
 class Change {
  public:
   using Answer = api::ApiResult<json::Value>;
@@ -65,6 +74,10 @@ class Change {
   // With --dry-run=client or without `api` (--local), the patch is applied to `item.object`.
   Answer patch(client::ApiClient* api, const Item& item, client::PatchType type,
                const json::Value& body) const;
+
+  // The requests that create() and patch() send.
+  WriteRequest creation_of(const Item& item) const;
+  WriteRequest patch_of(const Item& item, client::PatchType type, json::Value body) const;
 
   // Prints the error, or the object: "deployment.apps/web created (dry run)". Returns the exit code.
   int report(Answer answer, const std::string& operation);

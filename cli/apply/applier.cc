@@ -73,6 +73,9 @@ Result<void> complete_apply_options(ApplyOptions& o) {
       {!o.selection.has_files(), "--filename is required, or -k with the folder of a kustomization"},
       {o.force_conflicts && !o.server_side, "--force-conflicts only works with --server-side"},
       {!o.prune_allowlist.empty() && !o.prune, "--prune-allowlist needs --prune"},
+      {o.atomic != "auto" && o.atomic != "always" && o.atomic != "never",
+       "--atomic must be auto, always or never"},
+      {o.atomic != "auto" && o.set.empty(), "--atomic needs --set"},
       {!o.prune_namespaces.empty() && o.set.empty(), "--prune-namespace needs --set"},
       {!o.set.empty() && (o.prune || o.selection.has_selector()),
        "--set takes all objects of the files, and deletes its own members: leave out --prune and -l"}};
@@ -138,19 +141,44 @@ api::ApiResult<Applied> Applier::apply(const Item& item, const Change& change) {
   }
 }
 
-api::ApiResult<Applied> Applier::patch_live(const Item& item, json::Value live, const Change& change) {
+api::ApiResult<PreparedApply> Applier::prepare(const Item& item, const Change& change) {
+  Change::Answer found = api().raw("GET", item.path());
+  if (!found.ok() && !client::is_not_found(found.error())) return std::move(found).error();
+  const json::Value live = found.value_or({});
+  if (options.server_side)
+    return PreparedApply{{live, {}, "serverside-applied"}, server_side_request(item, change)};
+  if (live.is_null()) return PreparedApply{{{}, {}, "created"}, change.creation_of(item)};
+  COX_ASSIGN_OR_RETURN(TypedPatch patch, patch_for(item, live));
+  if (patch.body.is_null()) return PreparedApply{{live, live, "unchanged"}};
+  return PreparedApply{{live, {}, "configured"}, change.patch_of(item, patch.type, std::move(patch.body))};
+}
+
+api::Status Applier::explained(api::Status error, const Item& item, const WriteRequest& request) const {
+  if (!options.server_side)
+    return with_source(std::move(error), request.method == "POST" ? "creating" : "patching", item.source);
+  const bool is_owned = !error.causes.empty() && error.causes.front().reason == "FieldManagerConflict";
+  return is_owned ? own_error(error.message + kConflictAdvice) : error;
+}
+
+api::ApiResult<TypedPatch> Applier::patch_for(const Item& item, const json::Value& live) {
   const auto make = [&](const Shape& shape) { return apply_patch(item.object, live, shape); };
   COX_ASSIGN_OR_RETURN(TypedPatch patch, patch_for_kind(documents_, *item.kind, make));
-  if (patch.body.is_null()) return Applied{live, live, "unchanged"};
+  if (patch.body.is_null()) return patch;
   if (json::Value* annotations = patch.body.find_path({"metadata", "annotations"});
       options.is_diff && annotations)
     annotations->erase(kLastApplied);
-  const Item target{item, live, item.source};
   if (!options.overwrite) {
+    const Item target{item, live, item.source};
     COX_ASSIGN_OR_RETURN(const json::Value patched, dry_run_.patch(&api(), target, patch.type, patch.body));
     COX_RETURN_IF_ERROR(check_nothing_is_overwritten(item.object, live, patched));
   }
-  Change::Answer patched = change.patch(&api(), target, patch.type, patch.body);
+  return patch;
+}
+
+api::ApiResult<Applied> Applier::patch_live(const Item& item, json::Value live, const Change& change) {
+  COX_ASSIGN_OR_RETURN(const TypedPatch patch, patch_for(item, live));
+  if (patch.body.is_null()) return Applied{live, live, "unchanged"};
+  Change::Answer patched = change.patch(&api(), {item, live, item.source}, patch.type, patch.body);
   if (!patched.ok()) return with_source(std::move(patched).error(), "patching", item.source);
   return Applied{std::move(live), *std::move(patched), "configured"};
 }
@@ -181,6 +209,13 @@ api::ApiResult<Applied> Applier::create_again(const Item& item, json::Value live
   return std::move(created).error();
 }
 
+WriteRequest Applier::server_side_request(const Item& item, const Change& change) const {
+  return {
+      "PATCH",
+      item.path(options.change.subresource) + change.query() + (options.force_conflicts ? "&force=true" : ""),
+      item.object, "application/apply-patch+yaml"};
+}
+
 api::ApiResult<Applied> Applier::apply_on_server(const Item& item, const Change& change) {
   Applied applied{.operation = "serverside-applied"};
   if (options.is_diff || options.what_if || !options.set.empty()) {
@@ -188,17 +223,9 @@ api::ApiResult<Applied> Applier::apply_on_server(const Item& item, const Change&
     if (!live.ok() && !client::is_not_found(live.error())) return std::move(live).error();
     applied.before = live.value_or({});
   }
-  const std::string target =
-      item.path(options.change.subresource) + change.query() + (options.force_conflicts ? "&force=true" : "");
-  const auto send = [&] {
-    return api().raw("PATCH", target, json::write(item.object), "application/apply-patch+yaml");
-  };
-  Change::Answer answer = send();
-  if (!answer.ok()) {
-    const api::Status& error = answer.error();
-    const bool is_owned = !error.causes.empty() && error.causes.front().reason == "FieldManagerConflict";
-    return is_owned ? own_error(error.message + kConflictAdvice) : error;
-  }
+  const WriteRequest request = server_side_request(item, change);
+  Change::Answer answer = request.send(api());
+  if (!answer.ok()) return explained(std::move(answer).error(), item, request);
   applied.after = *std::move(answer);
   json::Value owners = with_client_side_fields(applied.after, options.change.field_manager);
   if (owners.is_null() || change.dry_run() != DryRun::kNone || !options.change.subresource.empty())
@@ -208,7 +235,7 @@ api::ApiResult<Applied> Applier::apply_on_server(const Item& item, const Change&
        {"resourceVersion", applied.after.get_string_path({"metadata", "resourceVersion"})}});
   answer =
       change.patch(&api(), item, client::PatchType::kMerge, json::Value::object({{"metadata", metadata}}));
-  if (answer.ok()) answer = send();
+  if (answer.ok()) answer = request.send(api());
   if (answer.ok())
     applied.after = *std::move(answer);
   else

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct ApplyOptions {
   bool prune = false;
   std::vector<std::string> prune_allowlist;
   std::string set;
+  std::string atomic = "auto";  // or "always" or "never"
   std::vector<std::string> prune_namespaces;
   bool what_if = false;
   bool is_diff = false;  // the annotation last-applied-configuration is left as it is
@@ -39,6 +41,17 @@ struct Applied {
   std::string operation;  // "created", "configured", "unchanged" or "serverside-applied"
 };
 
+struct TypedPatch {
+  json::Value body;  // null: there is nothing to change
+  client::PatchType type = client::PatchType::kMerge;
+};
+
+// An apply that is not sent yet. Its result has no `after`, unless there is nothing to send.
+struct PreparedApply {
+  Applied applied;
+  std::optional<WriteRequest> request;
+};
+
 class Applier {
  public:
   // Reads the files into `items`. Prints the error and returns null if there are none, or no server.
@@ -48,6 +61,10 @@ class Applier {
   // `change` says whether this is a dry run. After a conflict it tries again, unless the file has a
   // resourceVersion.
   api::ApiResult<Applied> apply(const Item& item, const Change& change);
+  // Reads the object, and makes the request that apply() would send first.
+  api::ApiResult<PreparedApply> prepare(const Item& item, const Change& change);
+  // The error of an apply, with its file or with advice.
+  api::Status explained(api::Status error, const Item& item, const WriteRequest& request) const;
   const Change& dry_run() const { return dry_run_; }  // on the server
   client::ApiClient& api() const { return *session.api; }
 
@@ -57,6 +74,8 @@ class Applier {
   int code = 0;  // 1 if objects of the files are missing from `items`; their errors are printed
 
  private:
+  api::ApiResult<TypedPatch> patch_for(const Item& item, const json::Value& live);
+  WriteRequest server_side_request(const Item& item, const Change& change) const;
   api::ApiResult<Applied> patch_live(const Item& item, json::Value live, const Change& change);
   api::ApiResult<Applied> apply_on_server(const Item& item, const Change& change);
   api::ApiResult<Applied> create_again(const Item& item, json::Value live, const Change& change);
@@ -66,10 +85,6 @@ class Applier {
 };
 
 // The three-way patch for a kind: `make` gets the shape that the server's schema describes.
-struct TypedPatch {
-  json::Value body;  // null: there is nothing to change
-  client::PatchType type = client::PatchType::kMerge;
-};
 api::ApiResult<TypedPatch> patch_for_kind(OpenApiDocuments& documents, const ServedKind& kind,
                                           const std::function<json::Value(const Shape&)>& make);
 

@@ -5,7 +5,8 @@
 
 namespace coxswain::cli {
 
-// Checks all objects, writes them in order, and prunes. After an error or a signal, it takes its writes back.
+// Checks all objects, writes them and prunes: in one transaction, or in steps that it takes back after an
+// error.
 int apply_as_set(Applier& applier, Change& change);
 
 // Reports what the apply would do, also to the pods of its workloads.

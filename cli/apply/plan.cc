@@ -240,17 +240,35 @@ api::ApiResult<bool> prune_object(Applier& applier, const Item& item, const std:
   }
 }
 
+api::ApiResult<std::optional<WriteRequest>> prepare_pruning(Applier& applier, const Item& item,
+                                                            const std::string& set_id) {
+  const Change::Answer live = applier.api().raw("GET", item.path());
+  if (!live.ok() && !client::is_not_found(live.error())) return live.error();
+  if (!live.ok() || live->get_string_path({"metadata", "uid"}) != item.uid ||
+      !is_member_of_set(*live, set_id))
+    return std::optional<WriteRequest>();
+  json::Value how = delete_options_of(applier.options.removal, DryRun::kNone).value();
+  how["preconditions"].set("uid", item.uid);
+  how["preconditions"].set("resourceVersion", live->get_string_path({"metadata", "resourceVersion"}));
+  return std::optional(WriteRequest{"DELETE", item.path(), std::move(how)});
+}
+
 int wait_for_pruned(Applier& applier, const std::vector<Item>& items) {
   return wait_until_removed(applier.api(), {items.begin(), items.end()}, applier.options.removal);
 }
 
-Change::Answer write_parent(client::ApiClient& api, const Item& parent, const SetScope& scope,
-                            DryRun dry_run) {
+WriteRequest write_of_parent(const Item& parent, const SetScope& scope, DryRun dry_run) {
   const bool is_new = parent.object.is_null();
-  return api.raw(is_new ? "POST" : "PUT",
-                 parent.kind->info().path(parent.ns, is_new ? "" : parent.name) +
-                     "?fieldManager=coxctl-applyset" + (dry_run == DryRun::kNone ? "" : "&dryRun=All"),
-                 json::write(parent_with_scope(parent, scope)));
+  return {is_new ? "POST" : "PUT",
+          parent.kind->info().path(parent.ns, is_new ? "" : parent.name) + "?fieldManager=coxctl-applyset" +
+              (dry_run == DryRun::kNone ? "" : "&dryRun=All"),
+          parent_with_scope(parent, scope)};
+}
+
+json::Value patch_that_releases() {
+  json::Value patch;
+  member_at(patch, {"metadata", "labels"}).set(kPartOfSet, nullptr);
+  return patch;
 }
 
 }  // namespace coxswain::cli

@@ -29,6 +29,12 @@ struct ApplyPlan {
   // are not members.
   std::vector<Item> released;
   std::optional<NamedSet> set;
+
+  // Whether the first step creates the namespace of the set's parent.
+  bool creates_home() const {
+    return steps.front().item.label() == "namespace/" + set->parent.ns &&
+           steps.front().applied.before.is_null();
+  }
 };
 
 api::ApiResult<ApplyPlan> plan_apply(Applier& applier);
@@ -47,11 +53,15 @@ api::ApiResult<std::vector<Item>> find_pruned(Applier& applier);
 // Returns whether it did.
 api::ApiResult<bool> prune_object(Applier& applier, const Item& item, const std::string& set_id,
                                   DryRun dry_run);
+// The request of prune_object() for a member of a set, as it is now. Empty if nothing is to be deleted.
+api::ApiResult<std::optional<WriteRequest>> prepare_pruning(Applier& applier, const Item& item,
+                                                            const std::string& set_id);
 // With --wait, waits until the objects are gone. Returns the exit code.
 int wait_for_pruned(Applier& applier, const std::vector<Item>& items);
 
 // Creates or replaces the parent. Fails if another client has changed it since it was read.
-Change::Answer write_parent(client::ApiClient& api, const Item& parent, const SetScope& scope,
-                            DryRun dry_run);
+WriteRequest write_of_parent(const Item& parent, const SetScope& scope, DryRun dry_run = DryRun::kNone);
+// Takes the label of its set away from an object.
+json::Value patch_that_releases();
 
 }  // namespace coxswain::cli

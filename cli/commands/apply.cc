@@ -98,15 +98,18 @@ Command apply_command() {
           "  coxctl apply -f app.yaml\n"
           "  coxctl apply -f shop/ --set shop --what-if\n"
           "  coxctl apply -f shop/ --set shop\n\n"
-          "--set first checks the objects with dry runs, and writes nothing if one is refused. Objects that "
-          "need a\n"
-          "new namespace, definition or ServiceAccount are checked again when that is written. After an "
-          "error or\n"
-          "Ctrl-C, it rolls its writes back. It is not a transaction: other clients see each write at once.",
+          "With Coxswain, --set writes and prunes all objects in one transaction: either all of it happens, "
+          "or\n"
+          "nothing. Only a CustomResourceDefinition that the other objects need is written before it. With\n"
+          "another Kubernetes, --set writes one object after the other, and rolls them back after an error.",
       .arguments = joined(
           {apply_arguments(*o),
            {{"--what-if", &o->what_if,
              "Write nothing: show the changes, what admission does, and where new pods would run"},
+            {"--atomic",
+             &o->atomic,
+             "With --set: always (fail if a transaction is not possible), never, or auto",
+             {.show_default = true, .without_value = "always"}},
             {"--all", &o->all, "With --prune: take all applied objects instead of those that match -l"},
             {"--overwrite", &o->overwrite,
              "With =false, fail instead of undoing changes made since the last apply"},

@@ -34,7 +34,8 @@ class Pipeline {
  public:
   // Whether transactions that write `key` can be pipelined at the moment.
   virtual bool can_pipeline(std::string_view key) const = 0;
-  // Like Store::txn(). Call it after the calls for the transactions in `dependencies` have returned.
+  // Like Store::txn(), but `txn` must not be a sequence. Call it after the calls for the transactions in
+  // `dependencies` have returned.
   virtual void txn_after(Dependencies dependencies, Txn txn, Store::TxnDone done) = 0;
 
  protected:

@@ -2,6 +2,6 @@
 
 namespace coxswain::store {
 
-Release this_release() { return {4, 10}; }
+Release this_release() { return {5, 10}; }
 
 }  // namespace coxswain::store

@@ -8,6 +8,7 @@
 //   level 2: members compare their states; the command that raises the revisions after a restore
 //   level 3: values may be encrypted (docs/decisions/0034); there is no new command
 //   level 4: more values than Secrets may be encrypted (docs/decisions/0070); there is no new command
+//   level 5: sequences, which are transactions with several revisions (docs/decisions/0117)
 //
 // To add a command, or to change what one means:
 //   1. Describe the next level here, and return it in release.cc.

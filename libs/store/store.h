@@ -9,6 +9,7 @@
 // must return at once (post work elsewhere). Values are immutable and shared, never copied.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -73,6 +74,10 @@ struct Op {
   std::string value;
   // Where the decimal revision of this transaction is inserted into `value`; kNoSplice: nowhere.
   std::size_t splice_at = kNoSplice;
+  // This op and the following ones get a later revision than the ops before it. Such a transaction is a
+  // *sequence*: it is committed and becomes current as a whole, but watchers get it as several transactions.
+  // So a watch can resume between them. It fails with kUnimplemented unless Stats::commits_sequences is set.
+  bool begins_revision = false;
 };
 
 struct Txn {
@@ -84,9 +89,11 @@ struct Txn {
   bool deletes = false;
 };
 
+inline bool is_sequence(const Txn& txn) { return std::ranges::any_of(txn.ops, &Op::begins_revision); }
+
 struct TxnResult {
   bool succeeded = false;
-  Revision revision = 0;  // the commit's revision, or the store's revision on failure
+  Revision revision = 0;  // the commit's last revision, or the store's revision on failure
   // On success, one entry per op: a tombstone for a deletion, and null for a no-op.
   std::vector<EntryPtr> entries;
   std::size_t failed_compare = 0;  // on failure, the index of the compare that failed
@@ -148,7 +155,8 @@ struct Stats {
   std::string read_only_reason;
   bool serving = true;  // false: linearizable reads and writes fail at the moment
   std::string not_serving_reason;
-  std::string alarm;  // a problem that the operator must look at; empty: none is known
+  std::string alarm;               // a problem that the operator must look at; empty: none is known
+  bool commits_sequences = false;  // see Op::begins_revision
 };
 
 class Store {

@@ -144,6 +144,25 @@ void add_deletions(std::vector<Row>& rows) {
   }));
 }
 
+void add_transactions(std::vector<Row>& rows) {
+  const std::string creation =
+      R"({"method":"POST","path":")" + kCore + R"(configmaps","body":{"metadata":{"name":"x)";
+  const auto add = [&](std::string_view name, const std::string& head, const Element& element,
+                       const std::string& tail) {
+    rows.push_back(request_row(name, [=](std::size_t bytes) {
+      return Scene{{},
+                   {"POST", "/transaction/v1", fill(bytes, R"({"requests":[)" + head, element, tail + "]}")}};
+    }));
+  };
+  add("transaction: many requests", "",
+      numbered(creation, R"("},"data":{"a":")" + std::string(7'000, 'a') + R"("}}})"), "");
+  add(
+      "transaction: too many requests", "", [](std::size_t) { return R"({"method":"PUT","path":"/api/"})"; },
+      "");
+  add(
+      "transaction: numbers", creation + R"("},"unknown":[)", [](std::size_t) { return "1e9"; }, "]}}");
+}
+
 void add_pod_changes(std::vector<Row>& rows) {
   const auto add = [&](Change change) { rows.push_back(change_row(std::move(change))); };
   const std::string container = R"(},"spec":{"containers":[{"name":"c","image":"i"}],)";
@@ -283,6 +302,7 @@ void add_applies(std::vector<Row>& rows) {
 
 void add_whole_requests(std::vector<Row>& rows) {
   add_deletions(rows);
+  add_transactions(rows);
   add_changes(rows);
   add_pod_changes(rows);
   add_applies(rows);

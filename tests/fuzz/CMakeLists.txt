@@ -52,4 +52,5 @@ coxswain_fuzz(kubeconfig_fuzz SRCS kubeconfig_fuzz.cc DEPS cox_kubeconfig cox_fi
 coxswain_fuzz(connection_fuzz SRCS connection_fuzz.cc DEPS cox_cli)
 coxswain_fuzz(generate_fuzz SRCS generate_fuzz.cc DEPS cox_cli)
 coxswain_fuzz(command_wire_fuzz SRCS command_wire_fuzz.cc DEPS cox_kubelet)
+coxswain_fuzz(transaction_fuzz SRCS transaction_fuzz.cc DEPS cox_registry)
 coxswain_fuzz(write_fuzz SRCS write_fuzz.cc DEPS cox_registry)

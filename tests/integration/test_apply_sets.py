@@ -104,13 +104,14 @@ def test_a_set_brings_its_namespace_and_its_kinds(s):
     finish(apply(s, files(1, "bad key"), "--set", "shop", "-n", "shop"), 1, "bad key", "nothing was written")
     equal(s.call("GET", "/api/v1/namespaces/shop").status, 404, "the namespace after a refusal")
     # Only the written definition can refuse the Widget.
-    said = finish(apply(s, files("large"), "--set", "early"), 1, "must be of type integer", "namespace/shop deleted again", "were rolled back")
-    check("configmap/m created" not in said and s.call("GET", CORE + "/secrets/early").status == 404, said)
+    said = finish(apply(s, files("large"), "--set", "early"), 1, "must be of type integer", "widgets.a.io deleted again", "were rolled back")
+    check("configmap/m created" not in said and "transaction" not in said, said)
+    equal([s.call("GET", path).status for path in (CORE + "/secrets/early", "/api/v1/namespaces/shop")], [404, 404], "the record and the namespace")
     again = [one for one in files(1) if one is not DEFINITION and one["kind"] not in ("Namespace", "Widget")]
     other = json.loads(json.dumps(DEFINITION).replace("a.io", "b.io"))
     said = finish(apply(s, [thing("Widget", "w", "b.io/v1", size=1), *again, other, thing("Namespace", "two")], "--set", "shop", "-n", "two"), 0)
     equal([line.split("/")[0].split(".")[0] for line in said.splitlines()],
-          ["namespace", "customresourcedefinition", "serviceaccount", "configmap", "widget", "pod"], "the order")
+          ["customresourcedefinition", "namespace", "serviceaccount", "configmap", "widget", "pod"], "the order")
     finish(apply(s, again, "--set", "shop", "-n", "two"), 0, "widget.b.io/w pruned", "namespace/two leaves the set")
     metadata = s.call("GET", "/api/v1/namespaces/two").json()["metadata"]
     check("deletionTimestamp" not in metadata and PART_OF not in metadata["labels"], f"the namespace stays: {metadata}")
@@ -137,11 +138,56 @@ def intercept_last(s, action):
     wait_until("the webhook is called", 30, lambda: s.call("POST", MAPS + "?dryRun=All", settings("probe")) and hook.requests, 0.02)
 
 
+def test_a_set_is_one_transaction(s):
+    actions, seen = [], []
+    intercept_last(s, lambda: seen.append(maps(s)) or actions.pop()())
+    new = [settings("a", x="2"), settings("b"), settings("last")]
+    for flags in (["--set", "shop"], ["--set", "shop", "--server-side", "--force-conflicts"]):
+        finish(apply(s, [settings("a", x="1"), settings("old")], *flags), 0)
+        before = s.call("GET", MAPS).json()["items"]
+        actions.append(lambda: False)
+        finish(apply(s, new, *flags), 1, "denied", "Nothing was written")
+        actions.append(lambda: running.kill() or time.sleep(1.5) or True)
+        running = apply(s, new, *flags)
+        finish(running, -signal.SIGKILL)
+        time.sleep(2)
+        equal(s.call("GET", MAPS).json()["items"], before, f"the ConfigMaps after a refusal and a kill with {flags}")
+        # The first attempt has read the former member before this change.
+        actions += [lambda: True, lambda: patch(s, MAPS + "/old", {"data": {"theirs": "1"}}).status == 200]
+        finish(apply(s, new, *flags), 0, "configmap/last ", "configmap/old pruned")
+        check(all(state["a"] == {"x": "1"} and sorted(state) == ["a", "old"] for state in seen), f"no part was visible: {seen}")
+        equal(maps(s), {"a": {"x": "2"}, "b": None, "last": None}, "the ConfigMaps")
+        members = base64.b64decode(s.call("GET", CORE + "/secrets/shop").json()["data"]["members"]).decode()
+        equal(sorted(members.split()), sorted(one["metadata"]["uid"] for one in s.call("GET", MAPS).json()["items"]), "the record")
+
+
+def test_two_runs_for_one_set_exclude_each_other(s):
+    others = [[settings("theirs")]]
+    intercept_last(s, lambda: not others or finish(apply(s, others.pop(), "--set", "shop"), 0) != "")
+    finish(apply(s, [settings("a"), settings("last")], "--set", "shop"), 1, "another client has just changed this set")
+    equal(list(maps(s)), ["theirs"], "the ConfigMaps")
+
+
+def test_a_set_changes_the_default_account_of_its_new_namespace(s):
+    account = thing("ServiceAccount", "default", automountServiceAccountToken=False)
+    finish(apply(s, [account, thing("Namespace", "shop")], "--set", "shop", "-n", "shop", "--atomic"), 0)
+    equal(s.call("GET", "/api/v1/namespaces/shop/serviceaccounts/default").json()["automountServiceAccountToken"], False, "the account")
+
+
+def test_a_set_that_is_too_large_for_a_transaction(s):
+    for files in ([settings(f"m{i}") for i in range(500)], [settings(f"m{i}", x="x" * 700_000) for i in range(5)]):
+        flags, before = ["--set", "shop", "--server-side"], maps(s)
+        finish(apply(s, files, *flags, "--atomic"), 1, "cannot be applied atomically", "Nothing was written")
+        equal(maps(s), before, "the ConfigMaps")
+        finish(apply(s, files, *flags), 0, "Warning: the objects are written one after the other")
+        equal(len(maps(s)), len(files), "the number of ConfigMaps")
+
+
 def test_a_set_is_rolled_back(s):
     actions = []
     intercept_last(s, lambda: actions.pop()())
     new = [settings("a", x="2", added="1"), settings("b"), settings("last")]
-    for flags in (["--set", "shop"], ["--set", "shop", "--server-side"]):
+    for flags in (["--set", "shop", "--atomic=never"], ["--set", "shop", "--atomic=never", "--server-side"]):
         finish(apply(s, [settings("a", x="1", kept="1"), settings("old")], *flags), 0)
         before = maps(s)
         actions.append(lambda: patch(s, MAPS + "/a", {"data": {"theirs": "1"}}) and False)
@@ -159,7 +205,7 @@ def test_a_set_is_rolled_back(s):
 
 def test_the_next_run_finds_the_members_of_a_killed_one(s):
     intercept_last(s, lambda: running.kill() or False)
-    running = apply(s, [thing("ServiceAccount", "left"), settings("last")], "--set", "shop")
+    running = apply(s, [thing("ServiceAccount", "left"), settings("last")], "--set", "shop", "--atomic=never")
     finish(running, -signal.SIGKILL)
     finish(apply(s, [settings("a")], "--set", "shop"), 0, "serviceaccount/left pruned")
 

@@ -57,6 +57,13 @@ def revision_of(answer):
 
 
 @starts_itself
+def test_transactions_are_refused(s):
+    with On(s):
+        answer = s.call("POST", "/transaction/v1", {"requests": [{"method": "POST", "path": MAPS, "body": {"metadata": {"name": "a"}}}]})
+        equal((answer.status, s.call("GET", MAPS + "/a").status), (501, 404), f"the answer {answer.body}")
+
+
+@starts_itself
 def test_create_list_watch_resume(s):
     with On(s):
         first = s.put_map("a", {"n": "1"})

@@ -107,10 +107,12 @@ Checker::Write Checker::write_of(const store::Event& event) {
 }
 
 void Checker::on_write(const std::vector<std::shared_ptr<const store::Event>>& events) {
-  if (events.empty()) return;
-  std::vector<Write> writes;
-  for (const auto& event : events) writes.push_back(write_of(*event));
-  const store::Revision revision = events.front()->revision;
+  std::map<store::Revision, std::vector<Write>> by_revision;
+  for (const auto& event : events) by_revision[event->revision].push_back(write_of(*event));
+  for (const auto& [revision, writes] : by_revision) on_revision(revision, writes);
+}
+
+void Checker::on_revision(store::Revision revision, const std::vector<Write>& writes) {
   if (revision <= given_before_)
     fail("new revisions", "revision " + std::to_string(revision) + " is not above those of the old group");
   const auto [it, first] = writes_.emplace(revision, writes);
@@ -223,10 +225,11 @@ void Checker::check_history_read(const std::string& key, store::Revision revisio
                       std::string(found == nullptr ? "nothing" : found->value));
 }
 
-// All keys of the operation must have been written, at the revision in its answer.
+// All keys of the operation must have been written, at the revision in its answer. A sequence ends there.
 void Checker::check_written(const Operation& op) const {
-  const auto it = writes_.find(op.revision);
+  store::Revision revision = op.revision - (op.is_sequence ? std::ssize(op.others) : 0);
   const auto has = [&](const std::string& key, const std::string& value) {
+    const auto it = writes_.find(op.is_sequence ? revision++ : revision);
     const Write wanted{key, value, op.kind == Operation::Kind::kDelete};
     return it != writes_.end() && std::ranges::contains(it->second, wanted);
   };

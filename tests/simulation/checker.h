@@ -36,6 +36,7 @@ struct Operation {
   std::string key;
   std::string value;                // the value that was written or read
   std::vector<std::string> others;  // keys written in the same transaction, each with value_of_other()
+  bool is_sequence = false;         // each key gets a revision of its own
   std::int64_t began = 0;           // microseconds since the start of the run
   std::int64_t ended = 0;
   store::Revision revision = 0;  // the revision of the commit, or of the state that was read
@@ -62,7 +63,7 @@ class Checker {
                   store::Revision revision);
   // Called when a member starts from its stored state, or from a copy of another member's state.
   void on_state(raft::MemberId member, raft::Index applied, std::uint64_t state_hash) const;
-  // The events share one revision.
+  // The events of one log entry.
   void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);
   void on_leader_cut_off(raft::MemberId member, std::int64_t for_ms);
 
@@ -105,6 +106,7 @@ class Checker {
   };
   struct Write;
   static Write write_of(const store::Event& event);
+  void on_revision(store::Revision revision, const std::vector<Write>& writes);
   void check_written(const Operation& op) const;
   std::optional<std::string> value_at(const std::string& key, store::Revision revision) const;
 

@@ -57,10 +57,13 @@ void World::start_operation(std::size_t client) {
     const bool put = op.kind != Operation::Kind::kDelete;
     txn.ops.push_back(
         {put ? store::Op::Type::kPut : store::Op::Type::kDelete, op.key, op.value, store::kNoSplice});
+    // This draws no random number, so that the seeds in seeds.txt and mutants.txt keep their stories.
+    op.is_sequence = id % 2 == 0 && member(self.target)->up() &&
+                     member(self.target)->store().level() >= store::level_of(store::Command::Type::kSequence);
     for (std::uint64_t more = put && chance(0.2) ? 1 + random_->below(2) : 0; more > 0; --more) {
       op.others.push_back("key-" + std::to_string((key + more) % 4));
       txn.ops.push_back({store::Op::Type::kPut, op.others.back(), value_of_other(op, op.others.size() - 1),
-                         store::kNoSplice});
+                         store::kNoSplice, op.is_sequence});
     }
   }
   const Operation copy = op;

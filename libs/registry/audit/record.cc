@@ -13,6 +13,7 @@
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/sealing/sealed_prefixes.h"
+#include "libs/registry/transaction/serve.h"
 
 namespace coxswain::registry {
 namespace {
@@ -159,6 +160,8 @@ std::shared_ptr<AuditRecord> AuditRecord::begin(const Call& call, const http::Re
   AuditDecision decision =
       decide_audit(policy, sender_of(call), access_for_policy(policy, sender_of(call), access, head), head);
   if (decision.level == AuditLevel::kNone) return nullptr;
+  // The body may have Secrets. Each of its requests has its own event.
+  if (head.path == kTransactionPath) decision.level = AuditLevel::kMetadata;
   const auto sealed = decision.level > AuditLevel::kMetadata ? sealed_prefixes_of(call) : std::nullopt;
   if (!sealed || is_sealed(call, access, *sealed)) decision.level = AuditLevel::kMetadata;
   auto record = std::make_shared<AuditRecord>(call, head, access, decision, is_refusal);

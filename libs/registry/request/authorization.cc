@@ -18,6 +18,7 @@
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/transaction/serve.h"
 
 namespace coxswain::registry {
 namespace {
@@ -55,9 +56,9 @@ Permission permission(const Call& call, const UserInfo& user, const Access& acce
   if (is_store_admin_path(access.path) && !(core.options.authorize && core.roles.allows(user, access)))
     return Permission::kRefused;
   if (!core.options.authorize) return Permission::kAllowed;
-  // These endpoints authorize each object that they read (insight/reader.h). The console's files have no
-  // data.
-  if ((is_insight_path(access.path) || is_console_path(access.path)) &&
+  // These endpoints authorize each object that they read (insight/reader.h) or write. The console's files
+  // have no data.
+  if ((is_insight_path(access.path) || access.path == kTransactionPath || is_console_path(access.path)) &&
       std::ranges::count(user.groups, "system:authenticated") != 0)
     return Permission::kAllowed;
   if (is_beyond_controllers(user, access) || is_secret_beyond_ingress(user, access, selectors))

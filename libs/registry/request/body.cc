@@ -5,6 +5,7 @@
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/insight/serve.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/transaction/serve.h"
 
 namespace coxswain::registry {
 
@@ -14,8 +15,8 @@ std::size_t max_body_bytes(const Call& call) {
   constexpr std::size_t kOfMachine = 16 * 1024;  // the certificate request of a machine has about 1 KiB
   if (call.info.resource == "certificatesigningrequests" && is_node_or_joining(call.user)) return kOfMachine;
   const std::string& verb = call.info.verb;
-  const bool carries_object =
-      verb == "create" || verb == "update" || verb == "patch" || call.handler == handle_insight;
+  const bool carries_object = verb == "create" || verb == "update" || verb == "patch" ||
+                              call.handler == handle_insight || call.handler == handle_transaction;
   return carries_object ? static_cast<std::size_t>(-1) : kOptions;
 }
 

@@ -19,6 +19,7 @@ namespace coxswain::registry {
 struct WebhookReviews;  // webhook_reviews.h
 struct FlowTicket;      // priority.cc
 struct Subresource;
+class StagedStore;  // transaction/staged_store.h
 
 // The code that will answer the request keeps its Call alive. A Call is created when the headers have
 // arrived: `exchange` is null until the request is complete.
@@ -39,6 +40,7 @@ struct Call {
   std::shared_ptr<AuditRecord> audit;            // null if the request is not recorded
   std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies
+  std::shared_ptr<StagedStore> staged;           // null unless the request is a part of a transaction
   Output output;
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;
@@ -64,6 +66,9 @@ struct Call {
     strategy = changed_strategy.get();
   }
   const http::Request& request() const { return exchange->request(); }
+  // A write uses these in place of those of `core`, so that it sees the earlier writes of its transaction.
+  store::Store& store() const;
+  ParsedObjects& parsed_objects() const;
   Context context();
   api::GroupResource group_resource() const;
   std::string key() const;  // the store key of the requested object

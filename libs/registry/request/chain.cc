@@ -20,6 +20,7 @@
 #include "libs/registry/request/route.h"
 #include "libs/registry/request/web_socket.h"
 #include "libs/registry/request/webhook_reviews.h"
+#include "libs/registry/transaction/serve.h"
 
 namespace coxswain::registry {
 namespace {
@@ -42,6 +43,7 @@ api::ApiResult<void> pass_head_steps(Call& call, const http::Request& head,
   decision->allowed = true;
   if (call.needs_relation) decision.reset();  // when_related() decides
   COX_RETURN_IF_ERROR(find_route(call, head));
+  if (call.staged != nullptr) COX_RETURN_IF_ERROR(check_can_be_staged(call));
   return read_options(call, head);
 }
 
@@ -138,6 +140,7 @@ void pass_body(const CallPtr& call) { pass_body_steps<0>(call); }
 void pass_again(const Call& call, const CallPtr& again) {
   leave_seats(call);
   again->from_inside = call.from_inside;
+  again->staged = call.staged;
   again->audit = call.audit;
   again->reviews = call.reviews;
   const api::ApiResult<void> passed = pass_head(*again, call.request());

@@ -9,6 +9,7 @@
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/warnings.h"
+#include "libs/registry/transaction/staged_exchange.h"
 
 namespace coxswain::registry {
 namespace {
@@ -69,6 +70,11 @@ void pack_on_worker(const CallPtr& call, const std::shared_ptr<http::ResponsePac
 }  // namespace
 
 void respond_raw(const CallPtr& call, http::Response response) {
+  if (call->staged != nullptr) {  // the audit log must wait for the outcome of the transaction
+    leave_seats(*call);
+    count(*call, response.status);
+    return staged_exchange_of(*call).answer(call, std::move(response));
+  }
   add_warnings(call->warnings, response.headers);
   record_answer(*call, response);
   if (!http::should_pack(call->request(), response)) return hand_over(*call, std::move(response));

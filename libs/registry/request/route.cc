@@ -12,6 +12,7 @@
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/transaction/serve.h"
 #include "libs/registry/usage/metrics_api.h"
 #include "libs/registry/write/verbs.h"
 
@@ -80,6 +81,8 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (!call.info.is_resource) {
     if (is_insight_path(head.path))
       call.handler = handle_insight;
+    else if (head.path == kTransactionPath)
+      call.handler = handle_transaction;
     else if (is_console_path(head.path))
       call.handler = handle_console;
     else if (!route_to_extension(call, head))

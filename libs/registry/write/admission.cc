@@ -84,7 +84,7 @@ class View : public AdmissionView {
     const CatalogueEntry* kind = attempt_.call.catalogue->find(group, plural);
     if (kind == nullptr) return 0;
     const std::string prefix = key_prefix(*kind->resource, ns);
-    const store::Store& store = attempt_.call.core.store;
+    const store::Store& store = attempt_.call.store();
     const Result<store::RangeResult> range = store.range({.prefix = prefix, .limit = most.objects});
     if (!range.ok()) {
       failed_ = status_of_store_error(range.error());
@@ -101,7 +101,7 @@ class View : public AdmissionView {
 
   const json::Value* find_holder(std::string_view group, std::string_view plural,
                                  const std::string& claim) override {
-    const Result<store::EntryPtr> entry = attempt_.call.core.store.get(claim_key(claim));
+    const Result<store::EntryPtr> entry = attempt_.call.store().get(claim_key(claim));
     if (!entry.ok()) {
       if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
       return nullptr;
@@ -111,7 +111,7 @@ class View : public AdmissionView {
   }
 
   std::int64_t count_claims(const std::string& prefix) override {
-    return attempt_.call.core.store.count(claim_key(prefix));
+    return attempt_.call.store().count(claim_key(prefix));
   }
 
   bool user_may(const Access& access) override { return decide(attempt_.call.user, access).allowed; }
@@ -174,7 +174,7 @@ class View : public AdmissionView {
 
  private:
   ParsedObjects::Pointer read(const std::string& key) {
-    const Result<store::EntryPtr> entry = attempt_.call.core.store.get(key);
+    const Result<store::EntryPtr> entry = attempt_.call.store().get(key);
     if (entry.ok()) return parse(**entry);
     if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
     return nullptr;
@@ -183,7 +183,7 @@ class View : public AdmissionView {
   void read_list(const std::string& prefix, const std::string& what, std::size_t most_mib,
                  ObjectList& objects) {
     const Result<store::RangeResult> range =
-        attempt_.call.core.store.range({.prefix = prefix, .limit = kMostListed});
+        attempt_.call.store().range({.prefix = prefix, .limit = kMostListed});
     if (!range.ok()) {
       failed_ = status_of_store_error(range.error());
       return;
@@ -204,7 +204,7 @@ class View : public AdmissionView {
 
   // Returns null if the entry cannot be parsed. The write then fails.
   ParsedObjects::Pointer parse(const store::Entry& entry) {
-    api::ApiResult<ParsedObjects::Pointer> object = attempt_.call.core.parsed_objects.get(entry);
+    api::ApiResult<ParsedObjects::Pointer> object = attempt_.call.parsed_objects().get(entry);
     if (object.ok()) return *std::move(object);
     failed_ = object.error();
     return nullptr;
@@ -230,7 +230,7 @@ api::ApiResult<void> mutate_by_own_rules(Attempt& attempt) {
 api::ApiResult<void> mutate_by_configuration(Attempt& attempt) {
   static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/mutating";
   std::optional<bool>& is_configured = attempt.seen->has_mutating_objects;
-  if (!is_configured) is_configured = attempt.call.core.store.count(prefix) > 0;
+  if (!is_configured) is_configured = attempt.call.store().count(prefix) > 0;
   if (!*is_configured) return {};
   ShownWrite shown(attempt, true);
   AdmissionRequest& request = shown.request();
@@ -287,7 +287,7 @@ bool has_configured_admission(const Call& call, SeenObjects* seen) {
   if (call.resource->group == kAdmissionGroup && !call.resource->plural.ends_with("webhookconfigurations"))
     return false;
   if (seen != nullptr && seen->has_admission_objects) return *seen->has_admission_objects;
-  const bool has_objects = call.core.store.count(prefix) > 0;
+  const bool has_objects = call.store().count(prefix) > 0;
   if (seen != nullptr) seen->has_admission_objects = has_objects;
   return has_objects;
 }

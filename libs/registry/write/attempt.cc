@@ -25,7 +25,7 @@ api::ApiResult<void> check_may_read_old(const Attempt& attempt) {
 std::string Attempt::key() const { return object_key(resource(), operation.ns, operation.name); }
 
 api::ApiResult<void> read_old(Attempt& attempt) {
-  Result<store::EntryPtr> current = attempt.call.core.store.get(attempt.key());
+  Result<store::EntryPtr> current = attempt.call.store().get(attempt.key());
   if (!current.ok())
     return status_of_read_error(current.error(), attempt.call.group_resource(), attempt.operation.name);
   attempt.managers.stored = managed_fields_text((*current)->value);

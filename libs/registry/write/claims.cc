@@ -27,9 +27,9 @@ json::Value record_of(const Attempt& attempt, const std::string& claim) {
 bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
   const json::Value record = record_of(attempt, claim);
   if (record.is_null()) return false;
-  const Result<store::EntryPtr> entry = attempt.call.core.store.get(companion_key(record));
+  const Result<store::EntryPtr> entry = attempt.call.store().get(companion_key(record));
   if (!entry.ok()) return false;
-  const api::ApiResult<ParsedObjects::Pointer> stored = attempt.call.core.parsed_objects.get(**entry);
+  const api::ApiResult<ParsedObjects::Pointer> stored = attempt.call.parsed_objects().get(**entry);
   return !stored.ok() || (*stored)->find("spec") == nullptr ||
          *(*stored)->find("spec") != *record.find("spec") ||
          (*stored)->find_path({"metadata", "deletionTimestamp"}) != nullptr;
@@ -38,7 +38,7 @@ bool is_reserved_for_another(const Attempt& attempt, const std::string& claim) {
 // A record with finalizers is only marked for deletion. It reserves its claim until they are removed.
 api::ApiResult<void> delete_record(Attempt& attempt, const std::string& key) {
   store::Txn& txn = attempt.txn;
-  const Result<store::EntryPtr> entry = attempt.call.core.store.get(key);
+  const Result<store::EntryPtr> entry = attempt.call.store().get(key);
   // If a user adds a finalizer in the meantime, this compare fails, and the write runs again.
   txn.compares.push_back({key, entry.ok() ? (*entry)->mod_revision : 0});
   if (!entry.ok()) return {};
@@ -66,7 +66,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
   if (strategy.allocate == nullptr) return {};
   const Operation& operation = attempt.operation;
   const auto owner = [&attempt](const std::string& claim) {
-    const auto found = attempt.call.core.store.get(claim_key(claim));
+    const auto found = attempt.call.store().get(claim_key(claim));
     return found.ok() ? std::string((*found)->value) : std::string();
   };
   NodePortShare share(*attempt.call.context().settings, operation.ns, operation.name, owner);

@@ -8,6 +8,7 @@
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/transaction/staged_store.h"
 #include "libs/registry/write/companion.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/managers.h"
@@ -129,7 +130,7 @@ Outcome plan_create(Attempt& attempt) {
   Operation& operation = attempt.operation;
   const std::string key = attempt.key();
   if (operation.dry_run) {
-    if (attempt.call.core.store.get(key).ok())
+    if (attempt.call.store().get(key).ok())
       return api::already_exists(attempt.call.group_resource(), operation.name);
     COX_RETURN_IF_ERROR(check_size(attempt, encode(storage_form(attempt, operation.object)).bytes.size()));
     return std::optional(
@@ -273,6 +274,9 @@ void relieve_store_thread(Attempt& attempt) {
 }  // namespace
 
 Outcome plan_commit(Attempt& attempt) {
+  // Later requests of a transaction would otherwise be admitted because of a state that is never stored.
+  if (attempt.call.staged != nullptr && attempt.call.staged->has_written_object(attempt.key()))
+    return api::bad_request("a transaction may write each object only once");
   Outcome outcome = attempt.removes                               ? plan_removal(attempt)
                     : attempt.operation.action == Action::kCreate ? plan_create(attempt)
                                                                   : plan_update(attempt);

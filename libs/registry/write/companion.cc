@@ -15,7 +15,7 @@ std::string companion_key(const json::Value& companion) {
 void add_companion(Attempt& attempt, json::Value companion) {
   Call& call = attempt.call;
   const std::string key = companion_key(companion);
-  if (call.core.store.get(key).ok()) return;
+  if (call.store().get(key).ok()) return;
   companion["metadata"].set("uid", make_uuid(call.core.random));
   companion["metadata"].set("creationTimestamp", format_rfc3339(call.now_unix_ms));
   Encoded encoded = encode(companion);

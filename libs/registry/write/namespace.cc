@@ -26,7 +26,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
     return {};
   }
   const std::string key = "/registry/core/namespaces/" + operation.ns;
-  const Result<store::EntryPtr> entry = attempt.call.core.store.get(key);
+  const Result<store::EntryPtr> entry = attempt.call.store().get(key);
   if (!entry.ok()) {
     if (entry.error().code == ErrorCode::kNotFound) return api::not_found({"", "namespaces"}, operation.ns);
     return status_of_store_error(entry.error());
@@ -35,7 +35,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
   // opening quote, because the search slows down when its first character is frequent.
   bool going = false;
   if ((*entry)->value.contains("deletionTimestamp\"")) {
-    COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.core.parsed_objects.get(**entry));
+    COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.parsed_objects().get(**entry));
     going = ns->find_path({"metadata", "deletionTimestamp"}) != nullptr;
   }
   if (going) {
@@ -47,7 +47,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
     return status;
   }
   const std::string open = open_key(operation.ns);
-  const Result<store::EntryPtr> is_open = attempt.call.core.store.get(open);
+  const Result<store::EntryPtr> is_open = attempt.call.store().get(open);
   if (is_open.ok()) {
     seen.open_namespace = operation.ns;
     seen.open_revision = (*is_open)->mod_revision;
@@ -74,7 +74,7 @@ void close_namespace(Attempt& attempt) {
 
 api::ApiResult<void> restart_creations(Attempt& attempt) {
   const std::string open = open_key(attempt.operation.ns);
-  const Result<store::EntryPtr> entry = attempt.call.core.store.get(open);
+  const Result<store::EntryPtr> entry = attempt.call.store().get(open);
   if (!entry.ok()) {
     if (entry.error().code == ErrorCode::kNotFound) return {};
     return status_of_store_error(entry.error());

@@ -87,7 +87,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   std::shared_ptr<Attempt> passing;        // the attempt whose steps are running, or null
   std::size_t next_step = 0;               // an index into kSteps
   std::size_t warnings_before_step = 0;
-  History* const history = history_of(call->core.store);
+  History* const history = call->staged == nullptr ? history_of(call->core.store) : nullptr;
   std::string author = history == nullptr ? std::string() : encode_author(*call);
 
   void run() {
@@ -231,7 +231,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     }
     if (needs_shared_turn(*attempt) && turn == nullptr && !take_turn(write.ns, &RunningWrite::hold_shared))
       return;
-    call->core.store.txn(std::move(attempt->txn), on_commit(attempt));
+    call->store().txn(std::move(attempt->txn), on_commit(attempt));
   }
 
   bool may_wait_for_count() const {
@@ -405,7 +405,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!result.ok() || result->succeeded) large_turn.reset();
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) {
-      if (call->audit != nullptr) call->audit->mark_changed();
+      if (call->audit != nullptr && call->staged == nullptr) call->audit->mark_changed();
       if (history != nullptr) history->note(result->revision, call->core.clock.unix_ms(), std::move(author));
       release_shared();
       object_turn.reset();

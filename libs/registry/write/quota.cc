@@ -95,7 +95,7 @@ api::ApiResult<std::vector<ChargedQuota>> plan_charges(Attempt& attempt, QuotaHo
 }
 
 bool creates_duplicate(const Attempt& attempt) {
-  return attempt.operation.action == Action::kCreate && attempt.call.core.store.get(attempt.key()).ok();
+  return attempt.operation.action == Action::kCreate && attempt.call.store().get(attempt.key()).ok();
 }
 
 // `pipelined` may be null.
@@ -137,7 +137,7 @@ api::ApiResult<std::unique_ptr<PipelinedCharge>> charge_quotas(Attempt& attempt,
   const CountedWrite write(kind, operation.old, attempt.removes ? nullptr : &operation.object, strict,
                            attempt.call.core.clock.unix_ms());
 
-  store::Pipeline* const store = operation.dry_run ? nullptr : store::pipeline_of(attempt.call.core.store);
+  store::Pipeline* const store = operation.dry_run ? nullptr : store::pipeline_of(attempt.call.store());
   if (store != nullptr && holds.pipeline == nullptr) holds.pipeline = QuotaPipeline::of(*store, operation.ns);
   const bool fits = store != nullptr && !keeps_losing && fits_pipeline(attempt, *store, *quotas);
   if (fits && !holds.pipeline->is_paused()) pipelined = std::make_unique<PipelinedCharge>(holds.pipeline);

@@ -26,7 +26,7 @@ api::ApiResult<void> check_own_revision(const Attempt& attempt) {
 // For some kinds, a PUT creates a missing object, even if the body has a resourceVersion.
 bool creates(const Attempt& attempt) {
   if (!attempt.strategy().allow_create_on_update || !attempt.operation.subresource.empty()) return false;
-  const Result<store::EntryPtr> current = attempt.call.core.store.get(attempt.key());
+  const Result<store::EntryPtr> current = attempt.call.store().get(attempt.key());
   return !current.ok() && current.error().code == ErrorCode::kNotFound;
 }
 

@@ -70,11 +70,20 @@ bool events_show_loss(const StateRemains& stored) {
   return lost;
 }
 
+// Returns how many revisions a transaction can take beyond its first one.
+Revision further_revisions(const Txn& txn) { return std::ranges::count(txn.ops, true, &Op::begins_revision); }
+
 class GapReplay {
  public:
   // `earlier` is the replay of the entries that the state had already applied.
   GapReplay(const StateRemains& stored, bool complete, const GapReplay* earlier = nullptr)
       : stored_(stored), complete_(complete), earlier_(earlier) {}
+
+  // Call it for each entry that the state has applied, before any of them is taken.
+  void expect(const raft::Entry& entry) {
+    if (!complete_ && entry.kind == raft::EntryKind::kData && entry.data != nullptr)
+      further_to_come_ += further_revisions(decode_command(*entry.data).value_or(Command()).txn);
+  }
 
   Result<void> take(const raft::Entry& entry) {
     const Applied& at = stored_.applied;
@@ -82,11 +91,12 @@ class GapReplay {
     if (entry.index > at.index && index_ <= at.index) sessions_ = at.sessions;
     if (entry.index != index_ + 1) gap_end_ = entry.index;
     index_ = entry.index;
-    // Each entry takes at most one revision.
+    // Each entry takes at most one revision, unless it is a sequence.
     const raft::Index to_come = at.index - std::min(at.index, index_ - 1);
-    reached_ = std::max(reached_, at.revision - static_cast<Revision>(to_come));
+    reached_ = std::max(reached_, at.revision - static_cast<Revision>(to_come) - further_to_come_);
     if (entry.kind != raft::EntryKind::kData || entry.data == nullptr) return {};
     COX_ASSIGN_OR_RETURN(const Command command, decode_command(*entry.data));
+    if (index_ <= at.index) further_to_come_ -= further_revisions(command.txn);
     if (command.origin.has_value() && !sessions_.admit(*command.origin)) return {};
     if (command.type == Command::Type::kRaise) reached_ = std::max(reached_, command.compact_to);
     apply(command.txn);
@@ -163,6 +173,7 @@ class GapReplay {
     // against that version.
     const bool creates = std::ranges::count(txn.compares, 0, &Compare::mod_revision) > 0;
     for (const Op& op : txn.ops) {
+      if (op.begins_revision) ++revision_;
       const EntryPtr stored = stored_.newest.find(op.key);
       const auto compare = std::ranges::find(txn.compares, op.key, &Compare::key);
       Write& last = writes_[op.key];
@@ -197,10 +208,11 @@ class GapReplay {
   const GapReplay* const earlier_;
   std::map<std::string, Write> writes_;
   Sessions sessions_;
-  raft::Index index_ = 0;    // the index of the current entry
-  raft::Index gap_end_ = 0;  // the entry after the last gap
-  Revision reached_ = 0;     // the store had at least this revision before the current entry
-  Revision revision_ = 0;    // the estimated revision of the last write
+  raft::Index index_ = 0;         // the index of the current entry
+  raft::Index gap_end_ = 0;       // the entry after the last gap
+  Revision reached_ = 0;          // the store had at least this revision before the current entry
+  Revision revision_ = 0;         // the estimated revision of the last write
+  Revision further_to_come_ = 0;  // further_revisions() of the expected entries that are not taken yet
 };
 
 }  // namespace
@@ -218,7 +230,10 @@ Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::En
   const bool complete = position != 0 ? !events_show_loss(stored) : stored.complete();
   GapReplay earlier(stored, complete), later(stored, complete, &earlier);
   Applied applied = stored.applied;
-  for (const raft::Entry& entry : usable(entries, stored.applied.index)) {
+  const std::span<const raft::Entry> replayed = usable(entries, stored.applied.index);
+  for (const raft::Entry& entry : replayed)
+    if (entry.index <= stored.applied.index) earlier.expect(entry);
+  for (const raft::Entry& entry : replayed) {
     COX_RETURN_IF_ERROR((entry.index <= stored.applied.index ? earlier : later).take(entry));
     applied.index = entry.index;
     applied.term = entry.term;

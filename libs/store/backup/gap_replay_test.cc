@@ -115,6 +115,29 @@ TEST_CASE("a replay over gaps affects only the keys in the gaps") {
   CHECK(wrong == Keys());
 }
 
+TEST_CASE("a rescue keeps the revisions of a sequence apart, and the writes before it") {
+  Txn sequence{{{"a", 2}}, {put("a", "3"), put("b", "4"), put("c", "5"), put("d", "6")}};
+  for (Op& op : sequence.ops) op.begins_revision = op.key != "a";
+  const std::vector<raft::Entry> log = {entry_of(1, {{{"a", 0}}, {put("a", "1")}}),
+                                        entry_of(2, {{{"a", 1}}, {put("a", "2")}}), entry_of(3, sequence)};
+  StateRemains stored;
+  if (GENERATE(false, true)) {  // the state has applied the log, but has lost most of its versions
+    stored.take_version(make_entry("a", "3", 1, 3, 3));
+    stored.applied.index = 3;
+    stored.applied.swept = stored.applied.revision = stored.last_event = stored.revision = 6;
+    stored.applied.content.emplace(hash_entry(*make_entry("other", "content", 1, 1, 1)));
+  }
+  State rescued;
+  const Applied applied = replay_over_gaps(stored, log, &rescued).value();
+  CHECK(applied.revision == 6);
+  for (const Op& op : sequence.ops) {
+    const EntryPtr entry = rescued.snapshot().index.find(op.key);
+    REQUIRE(entry != nullptr);
+    CHECK(entry->value == op.value);
+    CHECK(std::to_string(entry->mod_revision) == op.value);
+  }
+}
+
 TEST_CASE("a creation that was refused does not displace a later one") {
   std::vector<raft::Entry> log;
   const auto create = [&](const std::string& key, const std::string& port) {

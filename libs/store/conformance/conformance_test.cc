@@ -73,6 +73,30 @@ TEST_CASE("a transaction is one revision, all or nothing") {
   CHECK(show(mixed.entries) == "c=3@2/2#1 null -a=@2 b=3@1/2#2");
 }
 
+TEST_CASE("a sequence is all or nothing, and each of its parts with an effect has its own revision") {
+  const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
+  must_put(store, "a", "1");
+  Txn sequence{{{"a", 7}}, {put("a", "2"), put("b", "2"), remove("nothing"), put_spliced("c", "rv=", 3)}};
+  sequence.ops[2].begins_revision = sequence.ops[3].begins_revision = true;
+  if (!store->stats().commits_sequences) {
+    CHECK(store->txn_wait(sequence).error().code == ErrorCode::kUnimplemented);
+    return;
+  }
+  CHECK_FALSE(must(store, sequence).succeeded);
+  CHECK(store->revision() == 1);
+  sequence.compares[0].mod_revision = 1;
+  const TxnResult done = must(store, sequence);
+  CHECK(done.revision == 3);
+  CHECK(show(done.entries) == "a=2@1/2#2 b=2@2/2#1 null c=rv=3@3/3#1");
+  // Stores with little history in memory then answer from their engine.
+  for (int i = 0; i < 40; ++i) must_put(store, "z", "later");
+  CHECK(show(store->range({"", "", 2, 0}).value().entries) == "a=2@1/2#2 b=2@2/2#1");
+  Revision progress = 0;
+  const Events rest = drain(store->watch("", 2).value().get(), 1, &progress).value();
+  REQUIRE(rest.size() == 41);
+  CHECK(show(rest.front()->entry) == "c=rv=3@3/3#1");
+}
+
 TEST_CASE("the revision is spliced into values and final states") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   for (int i = 0; i < 9; ++i) must_put(store, "filler", "x");

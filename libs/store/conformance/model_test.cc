@@ -106,7 +106,9 @@ void run(const std::string& kind, std::uint64_t seed) {
         check_watchers(watchers, *random);
         break;
       default: {
-        const Txn one = some_txn(*random, *model);
+        Txn one = some_txn(*random, *model);
+        if (step % 3 == 0 && real->stats().commits_sequences)
+          for (Op& op : one.ops) op.begins_revision = op.value.size() % 3 != 0;
         REQUIRE(show_txn(real->txn_wait(one)) == show_txn(model->txn_wait(one)));
       }
     }

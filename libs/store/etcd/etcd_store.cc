@@ -175,6 +175,8 @@ void EtcdStore::txn(Txn txn, TxnDone done) {
   if (Result<void> valid = check_txn(txn, options_.limits.max_value_bytes, options_.limits.max_txn_bytes);
       !valid.ok())
     return done(std::move(valid).error());
+  if (is_sequence(txn))
+    return done(make_error(ErrorCode::kUnimplemented, "etcd gives all keys of a transaction one revision"));
   Write write;
   for (const Op& op : txn.ops) write.bytes += op.key.size() + op.value.size();
   write.txn = std::move(txn);

@@ -130,13 +130,14 @@ TEST_CASE("the level does not rise if levels or members have changed since the l
 
 TEST_CASE("every command has a level, and a release refuses commands above its own level") {
   const std::vector<std::pair<std::string, Level>> commands = {
-      {encode_txn({}), 1},       {encode_compact(7), 1}, {encode_check(), 2},
-      {encode_report(3, {}), 2}, {encode_raise(9), 2},
+      {encode_txn({}), 1},  {encode_compact(7), 1},
+      {encode_check(), 2},  {encode_report(3, {}), 2},
+      {encode_raise(9), 2}, {encode_txn({.ops = {{.key = "a", .begins_revision = true}}}), 5},
   };
   for (const auto& [command, level] : commands) {
     CHECK(level_of(command) == level);
     const std::string entry = encode_with_origin({1, 2, 3, 1}, command);
-    for (const Level known : {kOld, kNew}) {
+    for (const Level known : {kOld, kNew, this_release().level}) {
       const auto decoded = decode_command(entry, known);
       CHECK(decoded.ok() == (known >= level));
       if (!decoded.ok()) CHECK(decoded.error().code == ErrorCode::kInvalidArgument);

@@ -167,6 +167,7 @@ class ModelStore : public Store {
     stats.revision = state_->revision;
     stats.compacted = state_->compacted;
     stats.watchers = state_->watchers;
+    stats.commits_sequences = true;
     return stats;
   }
 
@@ -190,10 +191,11 @@ class ModelStore : public Store {
       return result;
     }
     result.succeeded = true;
-    const Revision next = state_->revision + 1;
-    for (const Op& op : txn.ops) result.entries.push_back(apply_op(op, next, wakes));
-    for (const auto& entry : result.entries) {
-      if (entry != nullptr) result.revision = state_->revision = next;
+    Revision next = state_->revision + 1;
+    for (const Op& op : txn.ops) {
+      if (op.begins_revision) next = state_->revision + 1;
+      result.entries.push_back(apply_op(op, next, wakes));
+      if (result.entries.back() != nullptr) result.revision = state_->revision = next;
     }
     return result;
   }

@@ -16,7 +16,7 @@ Level level_of_type(std::uint64_t type) {
 
 bool valid_key(std::string_view key) { return !key.empty() && !key.contains('\0'); }
 
-void decode_txn(WireReader* in, Txn* txn) {
+void decode_txn(WireReader* in, bool is_sequence, Txn* txn) {
   for (std::uint64_t n = in->varint(); n > 0 && in->ok(); --n) {
     Compare compare;
     compare.key = in->bytes();
@@ -25,6 +25,7 @@ void decode_txn(WireReader* in, Txn* txn) {
   }
   for (std::uint64_t n = in->varint(); n > 0 && in->ok(); --n) {
     Op op;
+    op.begins_revision = is_sequence && in->varint() != 0;
     op.type = in->varint() == 0 ? Op::Type::kPut : Op::Type::kDelete;
     const std::uint64_t splice = in->varint();
     op.splice_at = splice == 0 ? kNoSplice : splice - 1;
@@ -73,7 +74,8 @@ std::string encode_txn(const Txn& txn) {
   for (const Op& op : txn.ops) size += op.key.size() + op.value.size() + 24;
   std::string out;
   out.reserve(size);
-  put_varint(&out, static_cast<std::uint64_t>(Command::Type::kTxn));
+  const bool has_parts = is_sequence(txn);
+  put_varint(&out, static_cast<std::uint64_t>(has_parts ? Command::Type::kSequence : Command::Type::kTxn));
   put_varint(&out, txn.compares.size());
   for (const Compare& compare : txn.compares) {
     put_bytes(&out, compare.key);
@@ -81,6 +83,7 @@ std::string encode_txn(const Txn& txn) {
   }
   put_varint(&out, txn.ops.size());
   for (const Op& op : txn.ops) {
+    if (has_parts) put_varint(&out, op.begins_revision ? 1 : 0);
     put_varint(&out, static_cast<std::uint64_t>(op.type));
     put_varint(&out, op.splice_at == kNoSplice ? 0 : op.splice_at + 1);
     put_bytes(&out, op.key);
@@ -148,7 +151,8 @@ Result<Command> decode_command(std::string_view bytes, Level known) {
   }
   switch (command.type) {
     case Command::Type::kTxn:
-      decode_txn(&in, &command.txn);
+    case Command::Type::kSequence:
+      decode_txn(&in, command.type == Command::Type::kSequence, &command.txn);
       break;
     case Command::Type::kCompact:
     case Command::Type::kRaise:

@@ -16,14 +16,23 @@ namespace coxswain::store {
 
 struct Command {
   // The value 3 is reserved for a command with an origin.
-  enum class Type : std::uint8_t { kTxn = 1, kCompact = 2, kCheck = 4, kReport = 5, kRaise = 6 };
+  enum class Type : std::uint8_t {
+    kTxn = 1,
+    kCompact = 2,
+    kCheck = 4,
+    kReport = 5,
+    kRaise = 6,
+    kSequence = 7
+  };
   Type type = Type::kTxn;
-  Txn txn;  // used by kTxn
+  Txn txn;  // used by kTxn and kSequence
   Revision compact_to =
       0;  // Used by kCompact. For kRaise, the revision at which a restored state continues without history.
   std::uint64_t check = 0;  // kReport: the index of the check
   StateHash hash;           // kReport: the reporting member's state hash at that index
   std::optional<Origin> origin;
+
+  bool has_txn() const { return type == Type::kTxn || type == Type::kSequence; }
 };
 
 // The lowest level of the group at which a command may be in the log (libs/store/release.h).
@@ -36,6 +45,8 @@ constexpr Level level_of(Command::Type type) {
     case Command::Type::kReport:
     case Command::Type::kRaise:
       return 2;
+    case Command::Type::kSequence:
+      return 5;
   }
   return std::numeric_limits<Level>::max();  // The command is from a newer release.
 }

@@ -138,16 +138,17 @@ StateHash Applied::digest() const {
 }
 
 void History::record(const std::vector<EventPtr>& events, EngineBatch* batch) {
-  if (events.empty()) return;
   std::string row;
-  for (const EventPtr& event : events) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const EventPtr& event = events[i];
     put_varint(&row, event->type == Event::Type::kPut ? 0 : 1);
     put_bytes(&row, event->entry->key);
     put_varint(&row,
                event->previous == nullptr ? 0 : static_cast<std::uint64_t>(event->previous->mod_revision));
     batch->push_back(version_row(*event->entry));
+    if (i + 1 == events.size() || events[i + 1]->revision != event->revision)
+      batch->push_back({Family::kEvents, event_key(event->revision), std::exchange(row, {})});
   }
-  batch->push_back({Family::kEvents, event_key(events.front()->revision), std::move(row)});
 }
 
 EngineWrite History::version_row(const Entry& entry) {

@@ -25,7 +25,7 @@ void State::replace(State&& other) {
 State::Plan State::plan(Command command) const {
   Plan plan;
   plan.result.revision = revision_;
-  if (command.type != Command::Type::kTxn) {
+  if (!command.has_txn()) {
     plan.result.succeeded = true;
     if (command.type == Command::Type::kCompact)
       plan.compact_to = std::clamp(command.compact_to, compacted_, revision_);
@@ -44,8 +44,9 @@ State::Plan State::plan(Command command) const {
     return plan;
   }
   plan.result.succeeded = true;
-  const Revision next = revision_ + 1;
+  Revision next = revision_ + 1;
   for (Op& op : command.txn.ops) {
+    if (op.begins_revision) next = plan.result.revision + 1;
     EntryPtr previous = index_.find(op.key);
     const bool put = op.type == Op::Type::kPut;
     if (!put && previous == nullptr) {

@@ -29,7 +29,7 @@ class State {
   // The effect of a command, computed but not committed yet.
   struct Plan {
     TxnResult result;
-    std::vector<EventPtr> events;    // The events share one revision, and are in the order of the ops.
+    std::vector<EventPtr> events;    // in the order of the ops; only a sequence has several revisions
     std::vector<StateHash> changes;  // how each event changes the hash of all entries
     Revision compact_to = 0;         // 0: not a compaction
   };

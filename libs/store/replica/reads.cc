@@ -67,6 +67,7 @@ Stats Replica::stats() const {
   stats.compacted = now.compacted;
   stats.keys = now.index.size();
   stats.watchers = hub_->watchers();
+  stats.commits_sequences = true;
   stats.disk_bytes = engine_->disk_bytes();
   const std::lock_guard lock(mutex_);
   stats.disk_bytes += log_bytes_;

@@ -124,8 +124,7 @@ void Replica::refuse_for_room(Batch* proposals) {
   for (Member::Proposal& proposal : *proposals) {
     const Result<Command> command = decode_command(proposal.command);
     Weight weight;
-    if (command.ok() && command->type == Command::Type::kTxn)
-      weight = weigh(command->txn, state_, vital_keys_);
+    if (command.ok() && command->has_txn()) weight = weigh(command->txn, state_, vital_keys_);
     weight.deletes = proposal.deletes;
     if (may_write(room_, weight)) {
       kept.push_back(std::move(proposal));

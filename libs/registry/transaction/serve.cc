@@ -1,0 +1,294 @@
+#include "libs/registry/transaction/serve.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/log/contain.h"
+#include "libs/http/chunks.h"
+#include "libs/registry/audit/record.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/history/author.h"
+#include "libs/registry/history/history.h"
+#include "libs/registry/request/body.h"
+#include "libs/registry/request/chain.h"
+#include "libs/registry/request/deadline.h"
+#include "libs/registry/request/definition.h"
+#include "libs/registry/request/local_exchange.h"
+#include "libs/registry/request/priority.h"
+#include "libs/registry/request/recent_access.h"
+#include "libs/registry/request/respond.h"
+#include "libs/registry/transaction/requests.h"
+#include "libs/registry/transaction/staged_exchange.h"
+#include "libs/registry/transaction/staged_store.h"
+#include "libs/registry/write/verbs.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr int kTransactionAttempts = 5;
+// The store takes 8 MiB in one transaction, and encryption and conditions add to the staged bytes.
+constexpr std::size_t kMostStagedBytes = 6 << 20;
+constexpr std::size_t kMostKeptBytes = 16 << 20;  // of the requests and their answers
+constexpr std::size_t kBytesOfCall = 4096;
+constexpr std::size_t kMostWarningsOfTransaction = 100;
+constexpr int kFailedDependency = 424;  // the audit log shows it for a write that was not committed
+
+// The requests keep the headers that identify their sender, but have their own body and format.
+bool is_inherited(std::string_view header) {
+  const std::string name = to_lower(header);
+  return !name.starts_with("content-") && !name.starts_with("accept") && name != "upgrade" &&
+         name != "connection" && name != "transfer-encoding";
+}
+
+http::Request request_of(const TransactionRequest& given, const http::Request& of_client) {
+  http::Request request = make_request(given.method, given.target, given.body, given.content_type);
+  request.query.emplace(request.query.begin(), "pretty", "false");
+  for (const http::Header& header : of_client.headers)
+    if (is_inherited(header.first)) request.headers.push_back(header);
+  request.peer = of_client.peer;
+  request.remote_address = of_client.remote_address;
+  request.tls = of_client.tls;
+  return request;
+}
+
+// A Call also has the user and an audit event, which repeat parts of the headers.
+std::size_t bytes_kept_for(const http::Request& request) {
+  std::size_t bytes = kBytesOfCall + request.body.size();
+  for (const http::Headers* pairs : {&request.headers, &request.query})
+    for (const auto& [name, value] : *pairs) bytes += 3 * (sizeof(http::Header) + name.size() + value.size());
+  return bytes;
+}
+
+std::string text_of(const http::Response& response) {
+  std::string text;
+  for (const http::Chunk& chunk : response.body) text += chunk.bytes;
+  return text;
+}
+
+void replace_revision(std::string& object, store::Revision staged, store::Revision committed) {
+  constexpr std::string_view kName = R"("resourceVersion":")";
+  const std::string digits = std::to_string(staged);
+  if (const std::size_t at = object.find(std::string(kName) + digits); at != std::string::npos)
+    object.replace(at + kName.size(), digits.size(), std::to_string(committed));
+}
+
+// One thread at a time works on a transaction. Its requests start on the connection's thread, like all
+// requests, and its own steps run on workers.
+class Transaction : public std::enable_shared_from_this<Transaction> {
+ public:
+  Transaction(CallPtr call, std::vector<TransactionRequest> requests)
+      : call_(std::move(call)), requests_(std::move(requests)) {}
+  ~Transaction() {
+    contain("end of a transaction", [this] { discard(); });
+  }
+
+  void begin_attempt() {
+    discard();
+    staged_ = std::make_shared<StagedStore>(call_->core.store);
+    kept_bytes_ = 0;
+    go_on();
+  }
+
+ private:
+  struct Finished {
+    CallPtr call;
+    http::Response response;
+    std::optional<StagedStore::Written> written;  // empty if the request has changed nothing
+  };
+
+  void on_worker(std::function<void()> step) { go_on_in_turn(call_, std::move(step)); }
+
+  void go_on() {
+    if (call_->exchange->closed()) return;
+    if (time_left_ms(*call_).value_or(1) <= 0) return fail(deadline_exceeded());
+    if (finished_.size() == requests_.size()) return authorize_from(0);
+    call_->exchange->post(0, [self = shared_from_this()] { self->start_request(); });
+  }
+
+  void start_request() {
+    const auto answered = [self = shared_from_this()](CallPtr call, http::Response response) {
+      self->on_worker([self, call = std::move(call), response = std::move(response)] {
+        self->take_answer({call, response, self->staged_->take_written()});
+      });
+    };
+    const auto call = std::make_shared<Call>(call_->core);
+    call->staged = staged_;
+    const auto exchange = std::make_shared<StagedExchange>(
+        call_->exchange, request_of(requests_[finished_.size()], call_->request()), answered);
+    api::ApiResult<void> passed = pass_head(*call, exchange->request());
+    call->exchange = exchange;
+    if (passed.ok() && exchange->request().body.size() > max_body_bytes(*call))
+      passed = api::request_too_large("the body is too large for this request");
+    if (!passed.ok()) return respond_status(call, passed.error());
+    pass_body(call);
+  }
+
+  void take_answer(Finished one) {
+    if (one.call == nullptr) return fail(api::internal_error("a request of the transaction has no answer"));
+    if (one.response.status >= 300) {
+      record(*one.call, one.response);
+      take_warnings(*one.call);
+      api::Status status = api::Status::from_json(json::parse(text_of(one.response)).value_or({}));
+      status.code = one.response.status;
+      return fail_at(finished_.size(), std::move(status));
+    }
+    kept_bytes_ += bytes_kept_for(one.call->request()) + http::size_of(one.response.body);
+    finished_.push_back(std::move(one));
+    const std::size_t staged_bytes = staged_->bytes();
+    if (staged_bytes > kMostStagedBytes || kept_bytes_ > kMostKeptBytes)
+      return fail(
+          api::request_too_large("the objects are too large for one transaction: send fewer of them"));
+    // The staged values are kept as entries and as ops, and the commit copies them.
+    if (!call_->exchange->hold_answer(kept_bytes_ + 3 * staged_bytes))
+      return fail(api::too_many_requests("too many large requests are being handled; try again later", 1));
+    go_on();
+  }
+
+  // A slow request can keep the earlier ones waiting, and their sender may lose a permission meanwhile.
+  void authorize_from(std::size_t index) {
+    while (index < finished_.size() && has_recent_access(*finished_[index].call)) ++index;
+    if (index == finished_.size()) return commit();
+    finished_[index].call->on_worker = true;
+    authorize_again(finished_[index].call,
+                    [self = shared_from_this(), index](const api::ApiResult<void>& passed) {
+                      self->on_worker([self, index, passed] {
+                        if (passed.ok()) return self->authorize_from(index + 1);
+                        self->fail_at(index, passed.error());
+                      });
+                    });
+  }
+
+  void commit() {
+    store::Txn sequence = staged_->sequence();
+    if (sequence.ops.empty()) return succeed({});
+    is_outcome_known_ = false;
+    call_->core.store.txn(std::move(sequence), [self = shared_from_this()](Result<store::TxnResult> result) {
+      // This runs even if the client has gone, so that the history and the audit log learn of the writes.
+      contain("commit of a transaction", [&] { self->take_outcome(std::move(result)); });
+    });
+  }
+
+  // It runs on the store's thread.
+  void take_outcome(Result<store::TxnResult> result) {
+    is_committed_ = result.ok() && result->succeeded;
+    is_outcome_known_ = result.ok() || result.error().code != ErrorCode::kDeadlineExceeded;
+    History* const history = is_committed_ ? history_of(call_->core.store) : nullptr;
+    for (const Finished& one : finished_) {
+      if (history == nullptr || !one.written || result->entries[one.written->op] == nullptr) continue;
+      history->note(result->entries[one.written->op]->mod_revision, call_->core.clock.unix_ms(),
+                    encode_author(*one.call));
+    }
+    on_worker([self = shared_from_this(), result = std::move(result)] {
+      if (!result.ok()) return self->fail(status_of_store_error(result.error()));
+      if (result->succeeded) return self->succeed(result->entries);
+      if (--self->attempts_left_ > 0) return self->begin_attempt();
+      self->fail(api::too_many_requests(
+          "other clients keep changing the objects that this transaction needs; try again", 1));
+    });
+  }
+
+  void succeed(const std::vector<store::EntryPtr>& entries) {
+    is_committed_ = true;
+    std::string text = R"({"results":[)";
+    for (Finished& one : finished_) {
+      std::string object = text_of(one.response);
+      if (one.written && entries[one.written->op] != nullptr)
+        replace_revision(object, one.written->revision, entries[one.written->op]->mod_revision);
+      text.append(R"({"code":)").append(std::to_string(one.response.status));
+      text.append(R"(,"object":)").append(trim(object)).append("},");
+      one.response.body = {http::Chunk::of(std::move(object))};
+      take_warnings(*one.call);
+    }
+    text.back() = ']';
+    discard();
+    respond_text(call_, 200, std::move(text) + "}\n", "application/json");
+  }
+
+  void fail_at(std::size_t index, api::Status status) {
+    status.causes.push_back({.reason = "TransactionAborted",
+                             .message = "this request has failed, so the transaction has written nothing",
+                             .field = "requests[" + std::to_string(index) + "]"});
+    fail(status);
+  }
+
+  void fail(const api::Status& status) {
+    discard();
+    respond_status(call_, status);
+  }
+
+  void take_warnings(const Call& call) {
+    for (const std::string& warning : call.warnings)
+      if (call_->warnings.size() < kMostWarningsOfTransaction) call_->warnings.push_back(warning);
+  }
+
+  // Ends the finished requests in the audit log, with the outcome of their transaction.
+  void discard() {
+    for (const Finished& one : std::exchange(finished_, {})) {
+      if (is_committed_ && one.written && one.call->audit != nullptr) one.call->audit->mark_changed();
+      record(*one.call, is_committed_
+                            ? one.response
+                            : http::Response{.status = is_outcome_known_ ? kFailedDependency : 504});
+    }
+  }
+
+  void record(const Call& call, const http::Response& response) const {
+    if (call.audit == nullptr) return;
+    call.audit->annotate("coxswain.io/transaction", id_);
+    call.audit->answered(&call.request(), response);
+  }
+
+  const CallPtr call_;
+  const std::vector<TransactionRequest> requests_;
+  const std::string id_ = make_uuid(call_->core.random);
+  int attempts_left_ = kTransactionAttempts;
+  bool is_committed_ = false, is_outcome_known_ = true;
+  // These belong to the current attempt.
+  std::shared_ptr<StagedStore> staged_;
+  std::vector<Finished> finished_;
+  std::size_t kept_bytes_ = 0;
+};
+
+}  // namespace
+
+void handle_transaction(const CallPtr& call) {
+  const http::Request& request = call->request();
+  if (!call->core.store.stats().commits_sequences)
+    return respond_status(call,
+                          api::Status(501, "NotImplemented",
+                                      "transactions need the built-in store, and this cluster uses etcd"));
+  if (request.method == "GET")
+    return respond_json(call, 200, json::Value::object({{"maxRequests", kMostRequestsOfTransaction}}));
+  if (request.method != "POST")
+    return respond_status(call, api::Status(405, "MethodNotAllowed", "use POST for this endpoint"));
+  // A client that expects a dry run must not get real writes.
+  const auto is_timeout = [](const auto& parameter) { return parameter.first == "timeout"; };
+  if (!std::ranges::all_of(request.query, is_timeout))
+    return respond_status(call, api::bad_request("this endpoint has no other parameter than `timeout`"));
+  continue_on_worker(call, Lane::kOrdinary, [call] {
+    if (const api::ApiResult<void> unpacked = unpack_body(*call); !unpacked.ok())
+      return respond_status(call, unpacked.error());
+    api::ApiResult<std::vector<TransactionRequest>> requests = parse_transaction(call->request().body);
+    if (!requests.ok()) return respond_status(call, requests.error());
+    leave_seats(*call);                // each request takes its own
+    call->exchange->on_closed([] {});  // lets the connection notice that the client has gone
+    std::make_shared<Transaction>(call, *std::move(requests))->begin_attempt();
+  });
+}
+
+api::ApiResult<void> check_can_be_staged(const Call& call) {
+  const Call::Handler staged[] = {handle_create, handle_update, handle_patch, handle_delete,
+                                  handle_unknown_kind};
+  if (!std::ranges::contains(staged, call.handler) || !call.info.subresource.empty())
+    return api::Status(501, "NotImplemented",
+                       "a transaction can create, update, patch and delete single objects, but not those of "
+                       "an APIService, and no subresources");
+  const CustomKind* kind = call.resource == nullptr ? nullptr : custom_kind(*call.resource);
+  if (kind != nullptr &&
+      call.staged->has_written_object(std::string(kDefinitionPrefix) + kind->definition.name))
+    return api::bad_request("this transaction changes the CustomResourceDefinition " + kind->definition.name +
+                            ": write it before the transaction, because its objects need its new schema");
+  return {};
+}
+
+}  // namespace coxswain::registry

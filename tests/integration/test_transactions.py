@@ -1,0 +1,244 @@
+#!/usr/bin/env python3
+"""POST /transaction/v1 with a real api-server. test_apply_sets.py has the command of coxctl that uses it."""
+import concurrent.futures
+import itertools
+
+from backends import *
+
+CORE = "/api/v1/namespaces/default"
+MERGE = "application/merge-patch+json"
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
+EDITS_MAPS = {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create", "patch", "delete"]}
+
+
+def create(collection, name, **members):
+    return {"method": "POST", "path": collection, "body": {"metadata": {"name": name}, **members}}
+
+
+def change(path, **members):
+    return {"method": "PATCH", "path": path, "contentType": MERGE, "body": members}
+
+
+def commit(s, requests, status=200, **how):
+    answer = s.call("POST", "/transaction/v1", {"requests": requests}, **how)
+    equal(answer.status, status, f"the status of {answer.body[:600]}")
+    return answer.json()
+
+
+def refused(s, requests, status, index, **how):
+    """Checks which request has failed, and that the store is as it was."""
+    before = s.call("GET", MAPS).json()["items"]
+    answer = commit(s, requests, status, **how)
+    equal(answer["details"]["causes"][-1]["field"], f"requests[{index}]", f"the failed request in {answer}")
+    equal(s.call("GET", MAPS).json()["items"], before, "the ConfigMaps")
+    return answer["message"]
+
+
+def data_of(s, path=MAPS):
+    return {one["metadata"]["name"]: one.get("data") for one in s.call("GET", path).json()["items"]}
+
+
+def revision_of(one):
+    return int(one["metadata"]["resourceVersion"])
+
+
+def intercept(s, name, action):
+    """Calls `action` during each creation of the ConfigMap `name`."""
+    def answer(request):
+        review = json.loads(request.body)
+        asked = review.pop("request")
+        if asked["name"] == name:
+            action(asked)
+        request.reply({**review, "response": {"uid": asked["uid"], "allowed": True, "warnings": ["seen " + asked["name"]]}},
+                      headers={"Content-Type": "application/json"})
+
+    hook = Backend(answer, certificate=issue(s, "/CN=hook"))
+    created(s, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {"metadata": {"name": "h"}, "webhooks": [{
+        "name": "h.a.io", "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30,
+        "clientConfig": {"url": f"https://127.0.0.1:{hook.port}/", "caBundle": ca_bundle(s)},
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}]}]})
+
+
+def audit_events(s, count):
+    def events():
+        lines = [line for file in (s.data / "audit").glob("*.log") for line in file.read_text().split("\n")[:-1]]
+        found = [event for event in map(json.loads, lines) if "coxswain.io/transaction" in event.get("annotations", {})]
+        return len(found) >= count and found
+    return wait_until("the requests are recorded", 30, events, 0.02)
+
+
+def test_each_object_gets_its_own_revision_and_author(s):
+    s.put_map("old", {})
+    start = revision_of(s.put_map("kept", {"a": "1"}).json())
+    results = commit(s, [create(MAPS + "?fieldManager=one", "new", data={"a": "2"}), change(MAPS + "/kept", data={"a": "3"}),
+                         {"method": "DELETE", "path": MAPS + "/old"}, create(CORE + "/secrets", "s", stringData={"a": "b"})],
+                     headers={"User-Agent": "curl/8"})["results"]
+    equal([one["code"] for one in results], [201, 200, 200, 201], "the codes")
+    for index, path in ((0, MAPS + "/new"), (1, MAPS + "/kept"), (3, CORE + "/secrets/s")):
+        equal(results[index]["object"], s.call("GET", path).json(), "the answer is the stored object")
+    first = revision_of(results[0]["object"])
+    watch = Watch(s, f"{MAPS}?watch=1&resourceVersion={start}")
+    equal([(event["type"], revision_of(event["object"])) for event in (watch.next() for _ in range(3))],
+          [("ADDED", first), ("MODIFIED", first + 1), ("DELETED", first + 2)], "the events")
+    history = s.call("GET", "/insight/v1/history?kind=cm&namespace=default&name=new").body
+    check(b"kubernetes-admin" in history and b'"one"' in history, f"the author in {history}")
+    equal(commit(s, [change(MAPS + "/kept", data={"a": "3"})])["results"][0], results[1], "a write without a change")
+    s.stop(signal.SIGKILL)
+    s.start()
+    equal(data_of(s), {"kept": {"a": "3"}, "new": {"a": "2"}}, "the ConfigMaps after a crash")
+    equal(revision_of(Watch(s, f"{MAPS}?watch=1&resourceVersion={first}").next()["object"]), first + 1, "a watch that resumes between them")
+
+
+def test_later_requests_see_the_earlier_ones(s):
+    shop, port = "/api/v1/namespaces/shop", {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30080}]}
+    pod = {"serviceAccountName": "robot", "containers": [{"name": "c", "image": "i"}]}
+    results = commit(s, [create("/api/v1/namespaces", "shop"), create(shop + "/serviceaccounts", "robot"),
+                         create(shop + "/limitranges", "l", spec={"limits": [{"type": "Container", "defaultRequest": {"cpu": "7m"}}]}),
+                         create(shop + "/pods", "p", spec=pod),
+                         *(create(shop + "/services", f"s{i}", spec={"ports": [{"port": 80}]}) for i in range(100))])["results"]
+    equal(results[3]["object"]["spec"]["containers"][0]["resources"], {"requests": {"cpu": "7m"}}, "the default of the staged LimitRange")
+    equal(len({one["object"]["spec"]["clusterIP"] for one in results[4:]}), 100, "the addresses")
+    created(s, shop + "/configmaps", {"metadata": {"name": "later"}})
+    refused(s, [create(shop + "/services", "a", spec=port), create(shop + "/services", "b", spec=port)], 422, 1)
+    refused(s, [{"method": "DELETE", "path": shop}, create(shop + "/configmaps", "late")], 403, 1)
+    # The cache of parsed objects must not keep what was never committed.
+    refused(s, [change(shop + "/limitranges/l", spec={"limits": [{"type": "Container", "max": {"cpu": "1m"}}]}),
+                create(shop + "/pods", "q", spec={"containers": [{"name": "c", "image": "i", "resources": {"limits": {"cpu": "1"}}}]})], 403, 1)
+    equal(created(s, shop + "/pods", {"metadata": {"name": "q"}, "spec": pod})["spec"]["containers"][0]["resources"],
+          {"requests": {"cpu": "7m"}}, "the stored LimitRange")
+
+
+def test_a_quota_counts_all_requests_together(s):
+    hard = {"count/configmaps": "20"}
+    created(s, CORE + "/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": hard}})
+    patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": hard, "used": {"count/configmaps": "0"}}})
+    check("exceeded quota" in refused(s, [create(MAPS, f"m{i}") for i in range(21)], 403, 20), "the message")
+
+    def send(number):
+        if number % 2:
+            return s.put_map(f"single{number}", {}).status
+        return s.call("POST", "/transaction/v1", {"requests": [create(MAPS, f"t{number}-{i}") for i in range(3)]}).status
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        codes = list(pool.map(send, range(24)))
+    stored = len(data_of(s))
+    check(stored == 3 * codes.count(200) + codes.count(201) <= 20, f"{stored} ConfigMaps after {codes}")
+    equal(s.call("GET", CORE + "/resourcequotas/q").json()["status"]["used"], {"count/configmaps": str(stored)}, "the usage")
+
+
+def test_each_request_needs_its_permission_until_the_commit(s):
+    eve = user(s, "eve", EDITS_MAPS)
+    commit(s, [create(MAPS, "a")], 401, context=s.tls(None))
+    refused(s, [create(MAPS, "a"), create(CORE + "/secrets", "s")], 403, 1, context=eve)
+    refused(s, [create(MAPS, "a"), create(CORE + "/secrets", "s")], 403, 1, headers={"Impersonate-User": "eve"})
+    equal(sorted((event["user"]["username"], event["responseStatus"]["code"]) for event in audit_events(s, 4)),
+          [("eve", 403), ("eve", 424), ("kubernetes-admin", 403), ("kubernetes-admin", 424)], "the audit log")
+    users = []
+
+    def revoke(asked):
+        users.append(asked["userInfo"])
+        patch(s, RBAC + "/clusterroles/eve", {"rules": [{**EDITS_MAPS, "verbs": ["create"]}]})
+        time.sleep(1.1)
+    intercept(s, "slow", revoke)
+    s.put_map("a", {})
+    refused(s, [change(MAPS + "/a", data={"a": "1"}), create(MAPS, "slow")], 403, 0, context=eve)
+    check(users[0]["username"] == "eve" and "authentication.kubernetes.io/credential-id" in users[0]["extra"], f"the user: {users}")
+
+
+def test_a_conflict_starts_the_transaction_again(s):
+    s.put_map("shared", {"mine": "0"})
+    theirs, most = itertools.count(1), [2]
+
+    def interfere(_):
+        equal(data_of(s)["shared"]["mine"], "0", "other clients see no staged write")
+        if (number := next(theirs)) <= most[0]:
+            patch(s, MAPS + "/shared", {"data": {"theirs": str(number)}})
+    intercept(s, "last", interfere)
+    requests = [change(MAPS + "/shared", data={"mine": "1"}), create(MAPS, "last")]
+    answer = s.call("POST", "/transaction/v1", {"requests": requests})
+    equal((answer.status, answer.headers.get_all("Warning")), (200, ['299 - "seen last"']), "the answer")
+    equal(data_of(s)["shared"], {"mine": "1", "theirs": "2"}, "both changes")
+    equal([event["responseStatus"]["code"] for event in audit_events(s, 6)], [424] * 4 + [200, 201], "the audit log")
+    commit(s, [change(MAPS + "/shared", data={"mine": "0"}), {"method": "DELETE", "path": MAPS + "/last"}])
+    most[0] = 1000
+    commit(s, requests, 429)
+    check("last" not in data_of(s), "nothing was written")
+
+
+def test_a_client_that_leaves_commits_nothing(s):
+    connection = s.connect()
+    intercept(s, "last", lambda _: connection.close() or time.sleep(1.5))
+    connection.request("POST", "/transaction/v1", json.dumps({"requests": [create(MAPS, "a"), create(MAPS, "last")]}), JSON)
+    equal(audit_events(s, 1)[0]["responseStatus"]["code"], 424, "the audit log")
+    equal(data_of(s), {}, "the ConfigMaps")
+
+
+def test_readers_see_all_or_nothing_also_after_a_crash(s):
+    names, acknowledged = [f"m{i}" for i in range(20)], [0]
+    commit(s, [create(MAPS, name, data={"n": "0"}) for name in names])
+
+    def write():
+        try:
+            while s.call("POST", "/transaction/v1", {"requests": [change(f"{MAPS}/{name}", data={"n": str(acknowledged[0] + 1)}) for name in names]}).status == 200:
+                acknowledged[0] += 1
+        except (OSError, http.client.HTTPException):
+            pass
+
+    def common_number():
+        [number] = {data["n"] for data in data_of(s).values()}
+        return int(number)
+    for _ in range(3):
+        writer, goal = threading.Thread(target=write), acknowledged[0] + 15
+        writer.start()
+        wait_until("the writer makes progress", 60, lambda: common_number() >= goal, 0)
+        s.stop(signal.SIGKILL)
+        writer.join()
+        s.start()
+        check(acknowledged[0] <= common_number() <= acknowledged[0] + 1, "the acknowledged transactions are there")
+        acknowledged[0] = common_number()
+
+
+def test_what_cannot_be_staged_is_refused(s):
+    s.put_map("a", {})
+    definition = create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "widgets.a.io", spec={
+        "group": "a.io", "scope": "Cluster", "names": {"plural": "widgets", "kind": "Widget"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]})
+    widget = create("/apis/a.io/v1/widgets", "w", apiVersion="a.io/v1", kind="Widget")
+    refused(s, [definition, widget], 404, 1)
+    commit(s, [definition])
+    wait_until("the kind is served", 30, lambda: s.call("GET", widget["path"]).status == 200, 0.02)
+    refused(s, [change(definition["path"] + "/widgets.a.io", spec={"names": {"shortNames": ["w"]}}), widget], 400, 1)
+    commit(s, [widget])
+    created(s, "/apis/apiregistration.k8s.io/v1/apiservices", {"metadata": {"name": "v1.b.io"}, "spec": {
+        "group": "b.io", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1, "service": {"namespace": "default", "name": "b"}}})
+    wait_until("the APIService is known", 30, lambda: s.call("GET", "/apis/b.io/v1/things").status == 503, 0.02)
+    first = change(MAPS + "/a", data={"a": "1"})
+    for status, second in [(400, change(MAPS + "/a", data={"a": "2"})), (501, {"method": "DELETE", "path": MAPS}),
+                           (501, create(CORE + "/pods/p/eviction", "p")), (501, change("/api/v1/namespaces/default/status")),
+                           (501, create("/apis/authentication.k8s.io/v1/selfsubjectreviews", "")), (501, create("/apis/b.io/v1/things", "t")),
+                           (501, create(CORE + "/services/s/proxy/", "")), (501, create("/apis/", ""))]:
+        refused(s, [first, second], status, 1)
+    for requests in ([], [1], [{**first, "method": "GET"}], [{**first, "path": "/transaction/v1"}], [{**first, "headers": {}}],
+                     [{**first, "contentType": "a\nb"}]):
+        commit(s, requests, 400)
+    equal(s.call("POST", "/transaction/v1?dryRun=All", {"requests": [first]}).status, 400, "a dry run")
+    commit(s, [create(MAPS, f"m{i}") for i in range(501)], 413)
+    for i in range(8):
+        s.put_map(f"large{i}", {"a": "x" * 1_000_000})
+    commit(s, [change(f"{MAPS}/large{i}", data={"b": ""}) for i in range(8)], 413)
+    commit(s, [change(f"{MAPS}/large0")] * 20, 413)
+
+
+@starts_itself
+def test_the_audit_log_gets_no_secret_from_a_transaction(s):
+    (s.home / "policy").write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "RequestResponse"}]}))
+    s.flags += ["--audit-policy-file", s.home / "policy"]
+    s.start()
+    commit(s, [create(CORE + "/secrets", "s", stringData={"a": "canary-7f3a"}), create(MAPS, "m", data={"a": "plain"})])
+    stored = s.call("GET", MAPS + "/m").json()
+    equal([event.get("responseObject") for event in audit_events(s, 2)], [None, stored], "the objects in the log")
+    s.stop()
+    logs = "".join(file.read_text() for file in (s.data / "audit").glob("*.log"))
+    check("/transaction/v1" in logs and "canary" not in logs and "Y2FuYXJ5" not in logs, "the value is not in the log")
+
+
+main(globals())
