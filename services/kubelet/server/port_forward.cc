@@ -162,7 +162,7 @@ void PortForward::open_stream(const spdy::Event& event, const Connect& connect) 
   (is_data ? found->data : found->error) = event.stream;
   found->port = static_cast<std::uint16_t>(*port);
   if (found->data == 0 || found->error == 0) return;
-  Result<Descriptor> socket = connect(found->port);
+  Result<Descriptor> socket = connect(found->port, client_->token());
   if (!socket.ok())
     return end(*found,
                "error forwarding port " + std::to_string(*port) + " to pod: " + socket.error().message);

@@ -20,7 +20,7 @@ namespace coxswain::kubelet {
 class PortForward : public std::enable_shared_from_this<PortForward> {
  public:
   // Connects to a port of the pod; the socket does not block.
-  using Connect = std::function<Result<Descriptor>(std::uint16_t port)>;
+  using Connect = std::function<Result<Descriptor>(std::uint16_t port, std::stop_token stop)>;
 
   // kInvalidArgument, kPermissionDenied: the client asks for no protocol that is supported here.
   static Result<std::shared_ptr<PortForward>> make(std::shared_ptr<http::Exchange> exchange);

@@ -244,11 +244,11 @@ class ServerImpl : public KubeletServer {
       if (!any.ok()) return answer_error(*exchange, any.error());
       // The container is looked up for each connection: after it exits, the kernel may reuse its PID, perhaps
       // for a process in the host network.
-      const auto connect = [this, ns, pod](std::uint16_t port) -> Result<Descriptor> {
+      const auto connect = [this, ns, pod](std::uint16_t port, std::stop_token stop) -> Result<Descriptor> {
         COX_ASSIGN_OR_RETURN(const ObservedContainer now, find_any_running(ns, pod));
-        if (now.process != 0) return connect_inside(static_cast<pid_t>(now.process), port);
+        if (now.process != 0) return connect_inside(static_cast<pid_t>(now.process), port, stop);
         COX_ASSIGN_OR_RETURN(const ObservedContainer sandbox, runtime_.inspect(now.sandbox_id));
-        return connect_from_node(sandbox.ip, port);
+        return connect_from_node(sandbox.ip, port, stop);
       };
       session.run(connect, forwarded_connections_);
     });
