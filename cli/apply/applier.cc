@@ -69,6 +69,7 @@ std::vector<Argument> apply_arguments(ApplyOptions& o) {
 }
 
 Result<void> complete_apply_options(ApplyOptions& o) {
+  if (o.atomic == "true" || o.atomic == "false") o.atomic = o.atomic == "true" ? "always" : "never";
   const std::pair<bool, const char*> mistakes[] = {
       {!o.selection.has_files(), "--filename is required, or -k with the folder of a kustomization"},
       {o.force_conflicts && !o.server_side, "--force-conflicts only works with --server-side"},
@@ -153,7 +154,7 @@ api::ApiResult<PreparedApply> Applier::prepare(const Item& item, const Change& c
   return PreparedApply{{live, {}, "configured"}, change.patch_of(item, patch.type, std::move(patch.body))};
 }
 
-api::Status Applier::explained(api::Status error, const Item& item, const WriteRequest& request) const {
+api::Status Applier::apply_error(api::Status error, const Item& item, const WriteRequest& request) const {
   if (!options.server_side)
     return with_source(std::move(error), request.method == "POST" ? "creating" : "patching", item.source);
   const bool is_owned = !error.causes.empty() && error.causes.front().reason == "FieldManagerConflict";
@@ -225,7 +226,7 @@ api::ApiResult<Applied> Applier::apply_on_server(const Item& item, const Change&
   }
   const WriteRequest request = server_side_request(item, change);
   Change::Answer answer = request.send(api());
-  if (!answer.ok()) return explained(std::move(answer).error(), item, request);
+  if (!answer.ok()) return apply_error(std::move(answer).error(), item, request);
   applied.after = *std::move(answer);
   json::Value owners = with_client_side_fields(applied.after, options.change.field_manager);
   if (owners.is_null() || change.dry_run() != DryRun::kNone || !options.change.subresource.empty())

@@ -64,7 +64,7 @@ class Applier {
   // Reads the object, and makes the request that apply() would send first.
   api::ApiResult<PreparedApply> prepare(const Item& item, const Change& change);
   // The error of an apply, with its file or with advice.
-  api::Status explained(api::Status error, const Item& item, const WriteRequest& request) const;
+  api::Status apply_error(api::Status error, const Item& item, const WriteRequest& request) const;
   const Change& dry_run() const { return dry_run_; }  // on the server
   client::ApiClient& api() const { return *session.api; }
 

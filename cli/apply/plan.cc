@@ -257,7 +257,7 @@ int wait_for_pruned(Applier& applier, const std::vector<Item>& items) {
   return wait_until_removed(applier.api(), {items.begin(), items.end()}, applier.options.removal);
 }
 
-WriteRequest write_of_parent(const Item& parent, const SetScope& scope, DryRun dry_run) {
+WriteRequest parent_request(const Item& parent, const SetScope& scope, DryRun dry_run) {
   const bool is_new = parent.object.is_null();
   return {is_new ? "POST" : "PUT",
           parent.kind->info().path(parent.ns, is_new ? "" : parent.name) + "?fieldManager=coxctl-applyset" +
@@ -265,7 +265,7 @@ WriteRequest write_of_parent(const Item& parent, const SetScope& scope, DryRun d
           parent_with_scope(parent, scope)};
 }
 
-json::Value patch_that_releases() {
+json::Value label_removal_patch() {
   json::Value patch;
   member_at(patch, {"metadata", "labels"}).set(kPartOfSet, nullptr);
   return patch;

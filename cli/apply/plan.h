@@ -31,7 +31,7 @@ struct ApplyPlan {
   std::optional<NamedSet> set;
 
   // Whether the first step creates the namespace of the set's parent.
-  bool creates_home() const {
+  bool creates_parent_namespace() const {
     return steps.front().item.label() == "namespace/" + set->parent.ns &&
            steps.front().applied.before.is_null();
   }
@@ -60,8 +60,8 @@ api::ApiResult<std::optional<WriteRequest>> prepare_pruning(Applier& applier, co
 int wait_for_pruned(Applier& applier, const std::vector<Item>& items);
 
 // Creates or replaces the parent. Fails if another client has changed it since it was read.
-WriteRequest write_of_parent(const Item& parent, const SetScope& scope, DryRun dry_run = DryRun::kNone);
+WriteRequest parent_request(const Item& parent, const SetScope& scope, DryRun dry_run = DryRun::kNone);
 // Takes the label of its set away from an object.
-json::Value patch_that_releases();
+json::Value label_removal_patch();
 
 }  // namespace coxswain::cli

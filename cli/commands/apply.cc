@@ -98,17 +98,18 @@ Command apply_command() {
           "  coxctl apply -f app.yaml\n"
           "  coxctl apply -f shop/ --set shop --what-if\n"
           "  coxctl apply -f shop/ --set shop\n\n"
-          "With Coxswain, --set writes and prunes all objects in one transaction: either all of it happens, "
-          "or\n"
-          "nothing. Only a CustomResourceDefinition that the other objects need is written before it. With\n"
-          "another Kubernetes, --set writes one object after the other, and rolls them back after an error.",
+          "--set writes and prunes all objects in one transaction: either all of it happens, or nothing.\n"
+          "Only a CustomResourceDefinition that the other objects need is written before it. There is no\n"
+          "transaction with another Kubernetes or an external etcd, or above 499 changes or 3 MiB. --set "
+          "then\n"
+          "warns, writes one object after the other, and rolls them back after an error.",
       .arguments = joined(
           {apply_arguments(*o),
            {{"--what-if", &o->what_if,
              "Write nothing: show the changes, what admission does, and where new pods would run"},
             {"--atomic",
              &o->atomic,
-             "With --set: always (fail if a transaction is not possible), never, or auto",
+             "With --set: =auto uses a transaction if possible, =always fails without one, =never uses none",
              {.show_default = true, .without_value = "always"}},
             {"--all", &o->all, "With --prune: take all applied objects instead of those that match -l"},
             {"--overwrite", &o->overwrite,

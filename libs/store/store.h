@@ -76,7 +76,7 @@ struct Op {
   std::size_t splice_at = kNoSplice;
   // This op and the following ones get a later revision than the ops before it. Such a transaction is a
   // *sequence*: it is committed and becomes current as a whole, but watchers get it as several transactions.
-  // So a watch can resume between them. It fails with kUnimplemented unless Stats::commits_sequences is set.
+  // So a watch can resume between them. It fails unless Stats::commits_sequences is set.
   bool begins_revision = false;
 };
 

@@ -71,7 +71,7 @@ def test_a_set_prunes_only_its_members(s):
     finish(apply(s, [settings("a", x="1")], "--set", "shop", verb="diff"), 1, "-  name: b\n")
     finish(apply(s, [settings("a", x="1")], "--set", "shop", "--dry-run=server"), 0, "configmap/b pruned (server dry run)")
     equal(finish(apply(s, [settings("a", x="1")], "--set", "shop"), 0),
-          "configmap/a unchanged\nconfigmap/b pruned\nserviceaccount/c pruned\n", "the output")
+          "configmap/a unchanged\nconfigmap/b pruned\nserviceaccount/c pruned\nThe set was applied in one transaction.\n", "the output")
     finish(apply(s, [settings("new")], "--set", "configmap/second", "--server-side"), 0, "configmap/other pruned")
     equal(sorted(maps(s)), ["a", "copy", "new", "plain", "second"], "the ConfigMaps")
     kinds = s.call("GET", CORE + "/secrets/shop").json()["metadata"]["annotations"]["applyset.kubernetes.io/contains-group-kinds"]
@@ -110,7 +110,7 @@ def test_a_set_brings_its_namespace_and_its_kinds(s):
     again = [one for one in files(1) if one is not DEFINITION and one["kind"] not in ("Namespace", "Widget")]
     other = json.loads(json.dumps(DEFINITION).replace("a.io", "b.io"))
     said = finish(apply(s, [thing("Widget", "w", "b.io/v1", size=1), *again, other, thing("Namespace", "two")], "--set", "shop", "-n", "two"), 0)
-    equal([line.split("/")[0].split(".")[0] for line in said.splitlines()],
+    equal([line.split("/")[0].split(".")[0] for line in said.splitlines()[:-1]],
           ["customresourcedefinition", "namespace", "serviceaccount", "configmap", "widget", "pod"], "the order")
     finish(apply(s, again, "--set", "shop", "-n", "two"), 0, "widget.b.io/w pruned", "namespace/two leaves the set")
     metadata = s.call("GET", "/api/v1/namespaces/two").json()["metadata"]
@@ -123,7 +123,7 @@ def test_a_dry_run_with_force_deletes_nothing(s):
     equal(maps(s), {"a": {"x": "1"}}, "the ConfigMaps")
 
 
-def intercept_last(s, action):
+def intercept_last(s, action, operations=("CREATE",)):
     """Calls `action` during the real write of the ConfigMap `last`. It returns whether that write is allowed."""
     def answer(request):
         review = json.loads(request.body)
@@ -134,7 +134,7 @@ def intercept_last(s, action):
     created(s, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {"metadata": {"name": "h"}, "webhooks": [{
         "name": "h.a.io", "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30,
         "clientConfig": {"url": f"https://127.0.0.1:{hook.port}/", "caBundle": ca_bundle(s)},
-        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"]}]}]})
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": list(operations), "resources": ["configmaps"]}]}]})
     wait_until("the webhook is called", 30, lambda: s.call("POST", MAPS + "?dryRun=All", settings("probe")) and hook.requests, 0.02)
 
 
@@ -168,6 +168,55 @@ def test_two_runs_for_one_set_exclude_each_other(s):
     equal(list(maps(s)), ["theirs"], "the ConfigMaps")
 
 
+def test_two_runs_that_change_different_members_exclude_each_other(s):
+    others = []
+    intercept_last(s, lambda: not others or finish(apply(s, others.pop(), *flags), 0) != "", ["CREATE", "UPDATE"])
+    for flags in (["--set", "shop"], ["--set", "shop", "--server-side", "--force-conflicts"]):
+        finish(apply(s, [settings("a", x="1"), settings("last", x="1")], *flags), 0)
+        others.append([settings("a", x="theirs"), settings("last", x="1")])
+        finish(apply(s, [settings("a", x="1"), settings("last", x="mine")], *flags), 1, "another client has just changed this set")
+        equal(maps(s), {"a": {"x": "theirs"}, "last": {"x": "1"}}, f"the ConfigMaps with {flags}")
+        record = s.call("GET", CORE + "/secrets/shop").json()
+        finish(apply(s, [settings("a", x="theirs"), settings("last", x="1")], *flags), 0)
+        equal(s.call("GET", CORE + "/secrets/shop").json(), record, "the record after a run without changes")
+
+
+def dead_webhook(operation):
+    return thing("ValidatingWebhookConfiguration", "dead", "admissionregistration.k8s.io/v1", webhooks=[{
+        "name": "dead.a.io", "sideEffects": "None", "admissionReviewVersions": ["v1"], "clientConfig": {"service": {"namespace": "default", "name": "hook"}},
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": [operation], "resources": ["configmaps"]}]}])
+
+
+def test_a_set_prunes_before_it_adds_a_webhook(s):
+    finish(apply(s, [settings("old")], "--set", "shop"), 0)
+    finish(apply(s, [dead_webhook("DELETE")], "--set", "shop", "--atomic=true"), 0, "configmap/old pruned", "applied in one transaction")
+
+
+def test_a_set_prunes_its_quota(s):
+    hard = {"count/configmaps": "1"}
+    finish(apply(s, [thing("ResourceQuota", "q", spec={"hard": hard}), settings("a")], "--set", "shop"), 0)
+    patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": hard, "used": hard}})
+    finish(apply(s, [settings("a"), settings("b")], "--set", "shop", "--atomic", "--dry-run=server"), 1, "exceeded quota")
+    patch(s, CORE + "/resourcequotas/q/status", {"status": {"used": {"count/configmaps": "0"}}})
+    finish(apply(s, [settings("a"), settings("b")], "--set", "shop", "--atomic"), 0, "resourcequota/q pruned")
+
+
+def test_a_definition_is_taken_back_after_an_error_of_the_server(s):
+    finish(apply(s, [dead_webhook("CREATE")]), 0)
+    files = [DEFINITION, thing("Namespace", "shop"), thing("Widget", "w", "a.io/v1"), settings("a")]
+    finish(apply(s, files, "--set", "shop", "-n", "shop"), 1, "failed calling webhook", "widgets.a.io deleted again", "All writes were rolled back")
+
+
+def test_an_interrupted_or_lost_transaction_reports_its_outcome(s):
+    actions = [lambda: s.process.kill() or True, lambda: running.send_signal(signal.SIGINT) or time.sleep(0.5) or True]
+    intercept_last(s, lambda: actions.pop()(), ["CREATE", "UPDATE"])
+    running = apply(s, [settings("last")], "--set", "shop")
+    finish(running, 0, "Waiting for the outcome", "applied in one transaction")
+    finish(apply(s, [settings("last", x="1")], "--set", "shop"), 1, "either committed completely, or not at all")
+    s.process.wait()
+    s.start()
+
+
 def test_a_set_changes_the_default_account_of_its_new_namespace(s):
     account = thing("ServiceAccount", "default", automountServiceAccountToken=False)
     finish(apply(s, [account, thing("Namespace", "shop")], "--set", "shop", "-n", "shop", "--atomic"), 0)
@@ -178,9 +227,12 @@ def test_a_set_that_is_too_large_for_a_transaction(s):
     for files in ([settings(f"m{i}") for i in range(500)], [settings(f"m{i}", x="x" * 700_000) for i in range(5)]):
         flags, before = ["--set", "shop", "--server-side"], maps(s)
         finish(apply(s, files, *flags, "--atomic"), 1, "cannot be applied atomically", "Nothing was written")
+        finish(apply(s, files, *flags, "--atomic", "--dry-run=server"), 1, "cannot be applied atomically", "several sets")
         equal(maps(s), before, "the ConfigMaps")
         finish(apply(s, files, *flags), 0, "Warning: the objects are written one after the other")
         equal(len(maps(s)), len(files), "the number of ConfigMaps")
+        finish(apply(s, [settings("m0", x="new"), *files[1:]], *flags, "--atomic"), 0, "applied in one transaction")
+    finish(apply(s, files, "--set", "shop"), 1, "Add --server-side")
 
 
 def test_a_set_is_rolled_back(s):

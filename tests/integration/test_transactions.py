@@ -2,6 +2,7 @@
 """POST /transaction/v1 with a real api-server. test_apply_sets.py has the command of coxctl that uses it."""
 import concurrent.futures
 import itertools
+import threading
 
 from backends import *
 
@@ -144,6 +145,50 @@ def test_each_request_needs_its_permission_until_the_commit(s):
     check(users[0]["username"] == "eve" and "authentication.kubernetes.io/credential-id" in users[0]["extra"], f"the user: {users}")
 
 
+def test_admission_is_repeated_after_a_change_of_what_it_has_read(s):
+    eve = user(s, "eve", {"apiGroups": ["", "rbac.authorization.k8s.io"], "resources": ["configmaps", "pods", "rolebindings", "secrets"], "verbs": ["create"]},
+               {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]})
+    s.call("POST", CORE + "/serviceaccounts", {"metadata": {"name": "default"}})
+    created(s, RBAC + "/clusterroles", {"metadata": {"name": "reader"}, "rules": [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}]})
+    rules = s.call("GET", RBAC + "/clusterroles/eve").json()["rules"]
+    changes = []
+    intercept(s, "last", lambda _: changes and changes.pop()() and time.sleep(0.3))
+    pod = create(CORE + "/pods", "p", spec={"hostPID": True, "containers": [{"name": "c", "image": "i"}]})
+    binding = create(RBAC + "/namespaces/default/rolebindings", "b", subjects=[{"kind": "User", "name": "eve"}], roleRef={"kind": "ClusterRole", "name": "reader"})
+    quota = {"metadata": {"name": "q"}, "spec": {"hard": {"count/secrets": "0"}}, "status": {"hard": {"count/secrets": "0"}, "used": {"count/secrets": "0"}}}
+    for first, change, words in (
+            (pod, lambda: patch(s, CORE, {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "baseline"}}}), "violates PodSecurity"),
+            (binding, lambda: patch(s, RBAC + "/clusterroles/eve", {"rules": rules[:1]}), "not currently held"),
+            (create(CORE + "/secrets", "a"), lambda: created(s, CORE + "/resourcequotas", quota) and patch(s, CORE + "/resourcequotas/q/status", quota), "exceeded quota")):
+        changes.append(change)
+        message = refused(s, [first, create(MAPS, "last")], 403, 0, context=eve)
+        check(words in message, f"{words!r} in {message}")
+
+
+def test_charges_of_other_clients_do_not_restart_an_uncharged_transaction(s):
+    created(s, CORE + "/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": {"pods": "9"}}})
+    patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": {"pods": "9"}, "used": {"pods": "1"}}})
+    used = itertools.count()
+    intercept(s, "last", lambda _: patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": {"pods": "9"}, "used": {"pods": str(next(used))}}}))
+    commit(s, [create(MAPS, "a"), create(MAPS, "last")])
+    equal(next(used), 1, "the number of attempts")
+
+
+def test_a_user_has_few_open_transactions(s):
+    eve, release = user(s, "eve", EDITS_MAPS), threading.Event()
+    intercept(s, "slow", lambda _: release.wait(20))
+    with concurrent.futures.ThreadPoolExecutor(9) as pool:
+        sent = [pool.submit(s.call, "POST", "/transaction/v1", {"requests": [create(MAPS + "?dryRun=All", "slow")]}, context=eve) for _ in range(9)]
+        equal(next(concurrent.futures.as_completed(sent)).result().status, 429, "the first answer")
+        commit(s, [create(MAPS, "of-another-user")])
+        release.set()
+        equal(sorted(one.result().status for one in sent), [200] * 8 + [429], "the answers")
+
+
+def test_a_malformed_query_is_refused(s):
+    commit(s, [create(MAPS + "?dryRun=All%", "a")], 400)
+
+
 def test_a_conflict_starts_the_transaction_again(s):
     s.put_map("shared", {"mine": "0"})
     theirs, most = itertools.count(1), [2]
@@ -162,6 +207,13 @@ def test_a_conflict_starts_the_transaction_again(s):
     most[0] = 1000
     commit(s, requests, 429)
     check("last" not in data_of(s), "nothing was written")
+
+
+def test_a_request_without_a_change_still_guards_its_object(s):
+    guard = s.put_map("guard", {"a": "1"}).json()
+    intercept(s, "last", lambda _: patch(s, MAPS + "/guard", {"data": {"a": "2"}}))
+    answer = commit(s, [{"method": "PUT", "path": MAPS + "/guard", "body": guard}, create(MAPS, "last")], 409)
+    check(answer["message"].startswith("requests[0]: ") and "last" not in data_of(s), f"nothing was written: {answer}")
 
 
 def test_a_client_that_leaves_commits_nothing(s):

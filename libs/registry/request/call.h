@@ -19,6 +19,7 @@ namespace coxswain::registry {
 struct WebhookReviews;  // webhook_reviews.h
 struct FlowTicket;      // priority.cc
 struct Subresource;
+class Premises;
 class StagedStore;  // transaction/staged_store.h
 
 // The code that will answer the request keeps its Call alive. A Call is created when the headers have
@@ -41,6 +42,7 @@ struct Call {
   std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies
   std::shared_ptr<StagedStore> staged;           // null unless the request is a part of a transaction
+  std::shared_ptr<Premises> premises;            // set together with `staged`
   Output output;
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;

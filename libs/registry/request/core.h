@@ -60,6 +60,7 @@ struct Core {
   UserPlaces log_places{api::kPodStreams, 60}, spare_log_places{api::kSparePodStreams, 4};
   // For writes that wait for flow/write_pacer.h.
   UserPlaces paced_write_places{4096, 64, UserPlaces::Holds::kNoDescriptor};
+  UserPlaces transaction_places{1024, 8, UserPlaces::Holds::kNoDescriptor};
   UserPlaces relay_places{512, 128};  // slots for proxied requests, which run on log_threads
   WebhookCaller webhooks{store, parsed_objects, random};
   StreamThreads store_threads;                          // snapshots, hashes, compactions

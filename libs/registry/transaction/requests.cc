@@ -5,6 +5,7 @@
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/paths.h"
+#include "libs/http/request_reader.h"
 
 namespace coxswain::registry {
 namespace {
@@ -30,6 +31,9 @@ std::string mistake_in(const json::Value& request) {
     return ".method must be POST, PUT, PATCH or DELETE";
   if ((!path.starts_with("/api/") && !path.starts_with("/apis/")) || path.size() > kMostPathBytes)
     return ".path must begin with /api/ or /apis/, and may have at most 4096 bytes";
+  http::Request parsed;
+  if (!http::parse_target(path, parsed.path, parsed.query))
+    return ".path has a malformed query, or too many parameters";
   if (request.get_string("contentType").size() > kMostContentTypeBytes) return ".contentType is too long";
   return "";
 }

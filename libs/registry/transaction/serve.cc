@@ -1,6 +1,7 @@
 #include "libs/registry/transaction/serve.h"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include "libs/common/base/strings.h"
@@ -18,6 +19,7 @@
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/transaction/premises.h"
 #include "libs/registry/transaction/requests.h"
 #include "libs/registry/transaction/staged_exchange.h"
 #include "libs/registry/transaction/staged_store.h"
@@ -30,9 +32,12 @@ constexpr int kTransactionAttempts = 5;
 // The store takes 8 MiB in one transaction, and encryption and conditions add to the staged bytes.
 constexpr std::size_t kMostStagedBytes = 6 << 20;
 constexpr std::size_t kMostKeptBytes = 16 << 20;  // of the requests and their answers
+constexpr std::size_t kMostBodyBytes = 3 << 20;   // the HTTP server refuses larger requests
 constexpr std::size_t kBytesOfCall = 4096;
 constexpr std::size_t kMostWarningsOfTransaction = 100;
 constexpr int kFailedDependency = 424;  // the audit log shows it for a write that was not committed
+constexpr ErrorCode kErrorsWithoutEffect[] = {ErrorCode::kUnavailable, ErrorCode::kResourceExhausted,
+                                              ErrorCode::kInvalidArgument};
 
 // The requests keep the headers that identify their sender, but have their own body and format.
 bool is_inherited(std::string_view header) {
@@ -77,15 +82,16 @@ void replace_revision(std::string& object, store::Revision staged, store::Revisi
 // requests, and its own steps run on workers.
 class Transaction : public std::enable_shared_from_this<Transaction> {
  public:
-  Transaction(CallPtr call, std::vector<TransactionRequest> requests)
-      : call_(std::move(call)), requests_(std::move(requests)) {}
+  Transaction(CallPtr call, std::vector<TransactionRequest> requests, UserPlaces::Place place)
+      : call_(std::move(call)), requests_(std::move(requests)), place_(std::move(place)) {}
   ~Transaction() {
-    contain("end of a transaction", [this] { discard(); });
+    contain("end of a transaction", [this] { record_finished(); });
   }
 
   void begin_attempt() {
-    discard();
+    record_finished();
     staged_ = std::make_shared<StagedStore>(call_->core.store);
+    premises_ = std::make_shared<Premises>(call_->core.store, call_->core.roles);
     kept_bytes_ = 0;
     go_on();
   }
@@ -102,7 +108,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   void go_on() {
     if (call_->exchange->closed()) return;
     if (time_left_ms(*call_).value_or(1) <= 0) return fail(deadline_exceeded());
-    if (finished_.size() == requests_.size()) return authorize_from(0);
+    if (finished_.size() == requests_.size()) return check_and_commit();
     call_->exchange->post(0, [self = shared_from_this()] { self->start_request(); });
   }
 
@@ -114,6 +120,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     };
     const auto call = std::make_shared<Call>(call_->core);
     call->staged = staged_;
+    call->premises = premises_;
     const auto exchange = std::make_shared<StagedExchange>(
         call_->exchange, request_of(requests_[finished_.size()], call_->request()), answered);
     api::ApiResult<void> passed = pass_head(*call, exchange->request());
@@ -136,27 +143,48 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     kept_bytes_ += bytes_kept_for(one.call->request()) + http::size_of(one.response.body);
     finished_.push_back(std::move(one));
     const std::size_t staged_bytes = staged_->bytes();
-    if (staged_bytes > kMostStagedBytes || kept_bytes_ > kMostKeptBytes)
+    const std::size_t kept_bytes = kept_bytes_ + premises_->bytes();
+    if (staged_bytes > kMostStagedBytes || kept_bytes > kMostKeptBytes)
       return fail(
           api::request_too_large("the objects are too large for one transaction: send fewer of them"));
     // The staged values are kept as entries and as ops, and the commit copies them.
-    if (!call_->exchange->hold_answer(kept_bytes_ + 3 * staged_bytes))
+    if (!call_->exchange->hold_answer(kept_bytes + 3 * staged_bytes))
       return fail(api::too_many_requests("too many large requests are being handled; try again later", 1));
     go_on();
   }
 
-  // A slow request can keep the earlier ones waiting, and their sender may lose a permission meanwhile.
-  void authorize_from(std::size_t index) {
-    while (index < finished_.size() && has_recent_access(*finished_[index].call)) ++index;
-    if (index == finished_.size()) return commit();
+  // The sender can delay its requests, and also this task. So all checks and the commit are in one task.
+  void check_and_commit() {
+    for (std::size_t index = 0; index < finished_.size(); ++index)
+      if (!has_recent_access(*finished_[index].call) && !is_authorized_at_once(index)) return;
+    if (!premises_->still_hold()) return try_again();
+    commit();
+  }
+
+  // Otherwise the transaction fails, or goes on after the authorization webhook has answered.
+  bool is_authorized_at_once(std::size_t index) {
+    struct Check {
+      api::ApiResult<void> passed;
+      std::atomic<bool> is_half_done = false;  // the callback has run, or this function has returned
+    };
+    const auto check = std::make_shared<Check>();
     finished_[index].call->on_worker = true;
-    authorize_again(finished_[index].call,
-                    [self = shared_from_this(), index](const api::ApiResult<void>& passed) {
-                      self->on_worker([self, index, passed] {
-                        if (passed.ok()) return self->authorize_from(index + 1);
-                        self->fail_at(index, passed.error());
-                      });
-                    });
+    authorize_again(
+        finished_[index].call, [self = shared_from_this(), index, check](const api::ApiResult<void>& passed) {
+          check->passed = passed;
+          if (!check->is_half_done.exchange(true)) return;
+          self->on_worker(
+              [self, index, passed] { passed.ok() ? self->go_on() : self->fail_at(index, passed.error()); });
+        });
+    if (!check->is_half_done.exchange(true)) return false;
+    if (!check->passed.ok()) fail_at(index, check->passed.error());
+    return check->passed.ok();
+  }
+
+  void try_again() {
+    if (--attempts_left_ > 0) return begin_attempt();
+    fail(api::too_many_requests(
+        "other clients keep changing the objects that this transaction needs; try again", 1));
   }
 
   void commit() {
@@ -172,19 +200,18 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   // It runs on the store's thread.
   void take_outcome(Result<store::TxnResult> result) {
     is_committed_ = result.ok() && result->succeeded;
-    is_outcome_known_ = result.ok() || result.error().code != ErrorCode::kDeadlineExceeded;
+    is_outcome_known_ = result.ok() || std::ranges::contains(kErrorsWithoutEffect, result.error().code);
     History* const history = is_committed_ ? history_of(call_->core.store) : nullptr;
+    // All changes get the same time, so that a restore to a point in time has all of them or none.
+    const std::int64_t unix_ms = call_->core.clock.unix_ms();
     for (const Finished& one : finished_) {
       if (history == nullptr || !one.written || result->entries[one.written->op] == nullptr) continue;
-      history->note(result->entries[one.written->op]->mod_revision, call_->core.clock.unix_ms(),
-                    encode_author(*one.call));
+      history->note(result->entries[one.written->op]->mod_revision, unix_ms, encode_author(*one.call));
     }
     on_worker([self = shared_from_this(), result = std::move(result)] {
       if (!result.ok()) return self->fail(status_of_store_error(result.error()));
       if (result->succeeded) return self->succeed(result->entries);
-      if (--self->attempts_left_ > 0) return self->begin_attempt();
-      self->fail(api::too_many_requests(
-          "other clients keep changing the objects that this transaction needs; try again", 1));
+      self->try_again();
     });
   }
 
@@ -201,19 +228,23 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
       take_warnings(*one.call);
     }
     text.back() = ']';
-    discard();
+    record_finished();
     respond_text(call_, 200, std::move(text) + "}\n", "application/json");
   }
 
+  // kubectl shows only the message, so that names the request, too.
   void fail_at(std::size_t index, api::Status status) {
-    status.causes.push_back({.reason = "TransactionAborted",
-                             .message = "this request has failed, so the transaction has written nothing",
-                             .field = "requests[" + std::to_string(index) + "]"});
-    fail(status);
+    const std::string field = "requests[" + std::to_string(index) + "]";
+    status.message.insert(0, field + ": ");
+    fail(std::move(status), field);
   }
 
-  void fail(const api::Status& status) {
-    discard();
+  void fail(api::Status status, std::string field = {}) {
+    if (is_outcome_known_)
+      status.causes.push_back({.reason = "TransactionAborted",
+                               .message = "the transaction has written nothing",
+                               .field = std::move(field)});
+    record_finished();
     respond_status(call_, status);
   }
 
@@ -223,7 +254,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   }
 
   // Ends the finished requests in the audit log, with the outcome of their transaction.
-  void discard() {
+  void record_finished() {
     for (const Finished& one : std::exchange(finished_, {})) {
       if (is_committed_ && one.written && one.call->audit != nullptr) one.call->audit->mark_changed();
       record(*one.call, is_committed_
@@ -240,11 +271,13 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
 
   const CallPtr call_;
   const std::vector<TransactionRequest> requests_;
+  const UserPlaces::Place place_;
   const std::string id_ = make_uuid(call_->core.random);
   int attempts_left_ = kTransactionAttempts;
   bool is_committed_ = false, is_outcome_known_ = true;
   // These belong to the current attempt.
   std::shared_ptr<StagedStore> staged_;
+  std::shared_ptr<Premises> premises_;
   std::vector<Finished> finished_;
   std::size_t kept_bytes_ = 0;
 };
@@ -254,25 +287,33 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
 void handle_transaction(const CallPtr& call) {
   const http::Request& request = call->request();
   if (!call->core.store.stats().commits_sequences)
-    return respond_status(call,
-                          api::Status(501, "NotImplemented",
-                                      "transactions need the built-in store, and this cluster uses etcd"));
+    return respond_status(
+        call,
+        api::Status(
+            501, "NotImplemented",
+            "transactions need the built-in store, and a release with transactions on all api-servers"));
   if (request.method == "GET")
-    return respond_json(call, 200, json::Value::object({{"maxRequests", kMostRequestsOfTransaction}}));
+    return respond_json(
+        call, 200,
+        json::Value::object({{"maxRequests", kMostRequestsOfTransaction}, {"maxBytes", kMostBodyBytes}}));
   if (request.method != "POST")
     return respond_status(call, api::Status(405, "MethodNotAllowed", "use POST for this endpoint"));
   // A client that expects a dry run must not get real writes.
   const auto is_timeout = [](const auto& parameter) { return parameter.first == "timeout"; };
   if (!std::ranges::all_of(request.query, is_timeout))
     return respond_status(call, api::bad_request("this endpoint has no other parameter than `timeout`"));
-  continue_on_worker(call, Lane::kOrdinary, [call] {
+  // Their requests take no turns with those of other users on the I/O threads, so a user may have only a few.
+  const UserPlaces::Place place = call->core.transaction_places.take(call->payer);
+  if (place == nullptr)
+    return respond_status(call, api::too_many_requests("too many transactions are open; try again", 1));
+  continue_on_worker(call, Lane::kOrdinary, [call, place] {
     if (const api::ApiResult<void> unpacked = unpack_body(*call); !unpacked.ok())
       return respond_status(call, unpacked.error());
     api::ApiResult<std::vector<TransactionRequest>> requests = parse_transaction(call->request().body);
     if (!requests.ok()) return respond_status(call, requests.error());
     leave_seats(*call);                // each request takes its own
     call->exchange->on_closed([] {});  // lets the connection notice that the client has gone
-    std::make_shared<Transaction>(call, *std::move(requests))->begin_attempt();
+    std::make_shared<Transaction>(call, *std::move(requests), place)->begin_attempt();
   });
 }
 

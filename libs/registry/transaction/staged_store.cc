@@ -92,6 +92,8 @@ Result<store::TxnResult> StagedStore::stage(store::Txn txn) {
     const store::Revision created = !puts ? 0 : old == nullptr ? revision : old->create_revision;
     const std::int64_t version = !puts ? 0 : old == nullptr ? 1 : old->version + 1;
     result.entries.push_back(store::make_entry(op.key, op.value, created, revision, version, op.splice_at));
+    if (puts) growth_bytes_ += std::ssize(op.key) + std::ssize(op.value);
+    if (old != nullptr) growth_bytes_ -= std::ssize(old->key) + std::ssize(old->value);
     const auto [at, is_new] = staged_.try_emplace(op.key, nullptr, old != nullptr, ops_.size());
     Staged& staged = at->second;
     staged.entry = puts ? result.entries.back() : nullptr;
@@ -123,6 +125,20 @@ std::size_t StagedStore::bytes() const {
   std::size_t bytes = 0;
   for (const store::Op& op : ops_) bytes += op.key.size() + op.value.size();
   return bytes;
+}
+
+std::size_t StagedStore::growth_bytes() const {
+  const std::lock_guard lock(mutex_);
+  return static_cast<std::size_t>(std::max<std::int64_t>(growth_bytes_, 0));
+}
+
+void StagedStore::depend_on(const store::Entry& entry) {
+  const std::lock_guard lock(mutex_);
+  // An earlier request may have changed the entry as a side effect, so the answer has a staged revision.
+  if (const auto staged = staged_.find(entry.key); staged != staged_.end())
+    written_ = {entry.mod_revision, staged->second.op};
+  else
+    compares_.emplace(entry.key, entry.mod_revision);
 }
 
 std::optional<StagedStore::Written> StagedStore::take_written() {

@@ -24,7 +24,7 @@ class StagedStore final : public store::Store {
   Result<store::EntryPtr> get(std::string_view key, store::Revision revision = 0) const override;
   Result<store::RangeResult> range(const store::RangeRequest& request) const override;
   std::int64_t count(std::string_view prefix) const override;
-  // Stages the transaction of one request, whose first op writes its object. Calls `done` at once.
+  // Stages the writes of one request, whose first op writes its object. Calls `done` at once.
   void txn(store::Txn txn, TxnDone done) override;
 
   Result<std::unique_ptr<store::Watcher>> watch(std::string_view, store::Revision) override;
@@ -34,8 +34,11 @@ class StagedStore final : public store::Store {
 
   // Staged entries must not get into the cache that all requests share.
   ParsedObjects& parsed_objects() { return parsed_objects_; }
-  bool has_written_object(std::string_view key) const;  // as the first op of a transaction
+  bool has_written_object(std::string_view key) const;  // as the first op of a request
   std::size_t bytes() const;                            // of the staged keys and values
+  std::size_t growth_bytes() const;  // how much larger the store will be; 0 if it gets smaller
+  // For a request that has left `entry` as it is: the commit fails if another client has changed it by then.
+  void depend_on(const store::Entry& entry);
 
   // What a request has staged last.
   struct Written {
@@ -63,6 +66,7 @@ class StagedStore final : public store::Store {
   std::set<std::string, std::less<>> objects_;
   std::set<std::pair<std::string, store::Revision>> compares_;
   std::vector<store::Op> ops_;  // one for each key, where it was written first
+  std::int64_t growth_bytes_ = 0;
   bool only_deletes_ = true;
   store::Revision next_revision_ = kFirstRevision;
   std::optional<Written> written_;

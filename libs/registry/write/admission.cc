@@ -14,6 +14,7 @@
 #include "libs/registry/request/payer.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/request/webhook_reviews.h"
+#include "libs/registry/transaction/premises.h"
 #include "libs/registry/write/defaults.h"
 #include "libs/registry/write/shown_write.h"
 
@@ -85,6 +86,8 @@ class View : public AdmissionView {
     if (kind == nullptr) return 0;
     const std::string prefix = key_prefix(*kind->resource, ns);
     const store::Store& store = attempt_.call.store();
+    // Pods change all the time, and are visited only for warnings.
+    if (premises_ != nullptr && plural != "pods") premises_->add_list(prefix, most.objects);
     const Result<store::RangeResult> range = store.range({.prefix = prefix, .limit = most.objects});
     if (!range.ok()) {
       failed_ = status_of_store_error(range.error());
@@ -101,6 +104,7 @@ class View : public AdmissionView {
 
   const json::Value* find_holder(std::string_view group, std::string_view plural,
                                  const std::string& claim) override {
+    if (premises_ != nullptr) premises_->add_object(claim_key(claim));
     const Result<store::EntryPtr> entry = attempt_.call.store().get(claim_key(claim));
     if (!entry.ok()) {
       if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
@@ -116,6 +120,7 @@ class View : public AdmissionView {
 
   bool user_may(const Access& access) override { return decide(attempt_.call.user, access).allowed; }
   std::vector<PolicyRule> rules_of_user(std::string_view ns) override {
+    if (premises_ != nullptr) premises_->add_rules(attempt_.call.user, ns);
     return attempt_.call.core.roles.rules_of(attempt_.call.user, ns);
   }
 
@@ -154,6 +159,8 @@ class View : public AdmissionView {
 
   const Catalogue& catalogue() const override { return *attempt_.call.catalogue; }
   AccessDecision decide(const UserInfo& user, const Access& access) override {
+    if (premises_ != nullptr && user.name == attempt_.call.user.name)
+      premises_->add_permission(attempt_.call.user, access);
     AccessDecision decision = decide_access(attempt_.call, user, access);
     if (has_open_review(attempt_.call))
       failed_ = api::service_unavailable("the authorization webhook has not answered yet", 1);
@@ -174,6 +181,7 @@ class View : public AdmissionView {
 
  private:
   ParsedObjects::Pointer read(const std::string& key) {
+    if (premises_ != nullptr) premises_->add_object(key);
     const Result<store::EntryPtr> entry = attempt_.call.store().get(key);
     if (entry.ok()) return parse(**entry);
     if (entry.error().code != ErrorCode::kNotFound) failed_ = status_of_store_error(entry.error());
@@ -182,6 +190,7 @@ class View : public AdmissionView {
 
   void read_list(const std::string& prefix, const std::string& what, std::size_t most_mib,
                  ObjectList& objects) {
+    if (premises_ != nullptr) premises_->add_list(prefix, kMostListed);
     const Result<store::RangeResult> range =
         attempt_.call.store().range({.prefix = prefix, .limit = kMostListed});
     if (!range.ok()) {
@@ -211,6 +220,7 @@ class View : public AdmissionView {
   }
 
   Attempt& attempt_;
+  Premises* const premises_ = attempt_.call.premises.get();  // null outside of transactions
   api::ApiResult<void> failed_;
 };
 
@@ -287,6 +297,7 @@ bool has_configured_admission(const Call& call, SeenObjects* seen) {
   if (call.resource->group == kAdmissionGroup && !call.resource->plural.ends_with("webhookconfigurations"))
     return false;
   if (seen != nullptr && seen->has_admission_objects) return *seen->has_admission_objects;
+  if (call.premises != nullptr) call.premises->add_list(prefix, 6 * kMostListed);  // the group has six kinds
   const bool has_objects = call.store().count(prefix) > 0;
   if (seen != nullptr) seen->has_admission_objects = has_objects;
   return has_objects;

@@ -201,7 +201,10 @@ Outcome plan_update(Attempt& attempt) {
   const std::string answer_text = operation.dry_run ? json::write(operation.object) : "";
   operation.object = storage_form(attempt, std::move(operation.object));
   COX_ASSIGN_OR_RETURN(std::optional<Encoded> change, encode_change(attempt, operation.object));
-  if (!change) return std::optional(Written{.entry = attempt.current});
+  if (!change) {
+    if (attempt.call.staged != nullptr) attempt.call.staged->depend_on(*attempt.current);
+    return std::optional(Written{.entry = attempt.current});
+  }
   Encoded& encoded = *change;
   if (!attempt.replaced.is_null()) attempt.managers.list = "";  // a successor inherits no managedFields
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));

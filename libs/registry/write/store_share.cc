@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "libs/registry/transaction/premises.h"
+#include "libs/registry/transaction/staged_store.h"
 #include "libs/store/health.h"
 
 namespace coxswain::registry {
@@ -34,18 +36,22 @@ std::string in_kibibytes(std::uint64_t bytes) { return std::to_string(bytes >> 1
 }  // namespace
 
 api::ApiResult<void> check_store_share(const Attempt& attempt) {
-  if (attempt.removes || attempt.txn.deletes) return {};
+  // An update that removes a finalizer also counts as a deletion for the store, but it can add anything.
+  if (attempt.removes || attempt.operation.action == Action::kDelete) return {};
   const std::size_t bytes = attempt.txn.ops.front().value.size();
   const std::size_t before = attempt.current == nullptr ? 0 : attempt.current->value.size();
   if (bytes <= before || has_no_share(attempt)) return {};
+  if (attempt.call.premises != nullptr) attempt.call.premises->add_room();
   const store::StoreHealth health = store::health_of(attempt.call.core.store);
   // A full store decides by itself. An external etcd reports no limit.
   if (health.data_bytes >= health.max_data_bytes) return {};
-  const std::size_t growth = bytes - before;
-  const std::uint64_t free = health.max_data_bytes - health.data_bytes;
+  // The earlier requests of a transaction count for this namespace, whatever their own one is.
+  const std::uint64_t staged = attempt.call.staged == nullptr ? 0 : attempt.call.staged->growth_bytes();
+  const std::uint64_t taken = std::min(health.data_bytes + staged, health.max_data_bytes);
+  const std::uint64_t growth = bytes - before, free = health.max_data_bytes - taken;
   const std::uint64_t share = share_of_namespace(free, before != 0 && growth <= kSmallGrowthBytes);
-  if (health.data_bytes + growth <= share) return {};
-  const std::uint64_t used = bytes_of_namespace(attempt.call, attempt.operation.ns);
+  if (taken + growth <= share) return {};
+  const std::uint64_t used = bytes_of_namespace(attempt.call, attempt.operation.ns) + staged;
   if (used + growth <= share) return {};
   return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
                         "the objects of the namespace " + attempt.operation.ns + " take " +

@@ -67,6 +67,27 @@ TEST_CASE("one namespace cannot fill the store") {
     // A deletion makes this object larger, because it has a finalizer.
     CHECK(cluster.as_tenant("DELETE", "greedy/configmaps/o0")->status() == 200);
   }
+  SECTION("the removal of a finalizer cannot bring other content") {
+    CHECK(
+        cluster
+            .as_tenant("PATCH", "greedy/configmaps/o0", R"({"metadata":{"finalizers":["a.io/a","a.io/b"]}})")
+            ->status() == 200);
+    CHECK(cluster.as_tenant("DELETE", "greedy/configmaps/o0")->status() == 200);
+    const std::string patch =
+        R"({"metadata":{"finalizers":["a.io/a"]},"data":{"a":")" + std::string(900'000, 'A') + R"("}})";
+    CHECK(cluster.as_tenant("PATCH", "greedy/configmaps/o0", patch)->status() == 403);
+  }
+  SECTION("the requests of a transaction count together") {
+    std::string requests;
+    for (const std::string name : {"a", "b", "c", "d"})
+      requests += R"({"method":"POST","path":"/api/v1/namespaces/modest/configmaps","body":)" +
+                  SmallStore::object_with(name, 500'000) + "},";
+    requests.pop_back();
+    CHECK(cluster
+              .send("POST", "/transaction/v1", R"({"requests":[)" + requests + "]}", "application/json",
+                    {{"Impersonate-User", "tenant"}})
+              ->status() == 403);
+  }
   SECTION("deletions make room again") {
     for (const std::string path : {"greedy/configmaps/o0", "greedy/configmaps/o2"}) {
       CHECK(cluster.as_tenant("DELETE", path)->status() == 200);

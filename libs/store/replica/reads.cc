@@ -1,4 +1,5 @@
 // Serves reads from the state that this member has applied, on any thread.
+#include "libs/store/membership/levels.h"
 #include "libs/store/replica/replica.h"
 #include "libs/store/watch/recent.h"
 
@@ -67,7 +68,7 @@ Stats Replica::stats() const {
   stats.compacted = now.compacted;
   stats.keys = now.index.size();
   stats.watchers = hub_->watchers();
-  stats.commits_sequences = true;
+  stats.commits_sequences = group_level(now.index, first_level_) >= level_of(Command::Type::kSequence);
   stats.disk_bytes = engine_->disk_bytes();
   const std::lock_guard lock(mutex_);
   stats.disk_bytes += log_bytes_;

@@ -1,0 +1,89 @@
+#include "libs/registry/transaction/premises.h"
+
+#include <algorithm>
+#include <array>
+
+#include "libs/common/base/text_map.h"
+#include "libs/store/health.h"
+
+namespace coxswain::registry {
+namespace {
+
+void mix(std::uint64_t& hash, std::string_view text) {
+  hash = hash_text(std::to_string(hash) + " " + std::string(text));
+}
+
+}  // namespace
+
+void Premises::add(std::string name, Read read) {
+  constexpr std::size_t kBytesOfPremise = 400;
+  const std::lock_guard lock(mutex_);
+  if (premises_.contains(name)) return;
+  bytes_ += kBytesOfPremise + 2 * name.size();
+  const std::uint64_t value = read();
+  premises_.emplace(std::move(name), Premise{std::move(read), value});
+}
+
+const UserInfo& Premises::sender(const UserInfo& user) {
+  const std::lock_guard lock(mutex_);
+  return sender_ ? *sender_ : sender_.emplace(user);
+}
+
+void Premises::add_object(const std::string& key) {
+  add("object " + key, [this, key] {
+    const Result<store::EntryPtr> entry = store_.get(key);
+    return static_cast<std::uint64_t>(entry.ok() ? (*entry)->mod_revision : 0);
+  });
+}
+
+void Premises::add_list(const std::string& prefix, std::size_t limit) {
+  // Every charge changes a quota. The quotas that the transaction charges are conditions of its commit.
+  const bool ignores_changes = prefix.starts_with("/registry/core/resourcequotas/");
+  add("list " + prefix, [this, prefix, limit, ignores_changes] {
+    std::uint64_t hash = 0;
+    for (const store::EntryPtr& entry : store_.range({.prefix = prefix, .limit = limit}).value_or({}).entries)
+      mix(hash, std::to_string(ignores_changes ? entry->create_revision : entry->mod_revision));
+    return hash;
+  });
+}
+
+void Premises::add_permission(const UserInfo& user, const Access& access) {
+  const std::array<std::string, 7> parts = {std::string(access.verb),        std::string(access.path),
+                                            std::string(access.group),       std::string(access.resource),
+                                            std::string(access.subresource), std::string(access.ns),
+                                            std::string(access.name)};
+  std::string name = "permission";
+  for (const std::string& part : parts) name += " " + std::to_string(part.size()) + " " + part;
+  add(std::move(name), [this, &sender = sender(user), parts] {
+    const auto& [verb, path, group, resource, subresource, ns, object] = parts;
+    return std::uint64_t{roles_.allows(sender, {verb, path, group, resource, subresource, ns, object})};
+  });
+}
+
+void Premises::add_rules(const UserInfo& user, std::string_view ns) {
+  add("rules " + std::string(ns), [this, &sender = sender(user), ns = std::string(ns)] {
+    std::uint64_t hash = 0;
+    for (const PolicyRule& rule : roles_.rules_of(sender, ns)) mix(hash, json::write(to_json(rule)));
+    return hash;
+  });
+}
+
+void Premises::add_room() {
+  const store::StoreHealth health = store::health_of(store_);
+  if (health.data_bytes >= health.max_data_bytes) return;
+  const std::uint64_t most = health.data_bytes + (health.max_data_bytes - health.data_bytes) / 8;
+  add("room", [this, most] { return std::uint64_t{store::health_of(store_).data_bytes <= most}; });
+}
+
+bool Premises::still_hold() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::all_of(premises_,
+                             [](const auto& each) { return each.second.read() == each.second.value; });
+}
+
+std::size_t Premises::bytes() const {
+  const std::lock_guard lock(mutex_);
+  return bytes_;
+}
+
+}  // namespace coxswain::registry
