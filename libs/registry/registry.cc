@@ -25,7 +25,6 @@
 #include "libs/registry/system/event_expiry.h"
 #include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/system/service_addresses.h"
-#include "libs/registry/system/sieve_upkeep.h"
 
 namespace coxswain::registry {
 namespace {
@@ -82,7 +81,8 @@ Registry::Registry(store::Store& store, Options options)
   settings.shared = core_->options.several_servers;
   const auto unwritten = std::make_shared<UnwrittenObjects>();
   settings.make_objects = make_objects_ = [this, ask, unwritten](std::stop_token stop) -> Result<void> {
-    const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
+    const KnownObjects known =
+        core_->bootstrapped || has_filled_cluster_ ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
     const Result<void> made = make_system_objects(core_->options, core_->store, ask, known, *unwritten, stop);
     if (made.ok()) core_->has_system_objects = true;
     if (made.ok()) keep_authentication_map(core_->extensions->front_proxy, ask, stop);
@@ -174,6 +174,7 @@ void Registry::fill_new_cluster(const std::stop_token& stop) {
   if (call("GET", "/api/v1/namespaces/default", {}, stop).code != 404) return;
   const std::vector<Creation> objects = objects_of_new_cluster();
   bool is_available = true;
+  std::size_t created = 0;
   for (const bool is_namespaced : {false, true}) {
     std::vector<std::shared_ptr<LocalExchange>> open;
     for (const Creation& one : objects) {
@@ -181,12 +182,16 @@ void Registry::fill_new_cluster(const std::stop_token& stop) {
         open.push_back(begin_call("POST", one.collection, json::write(one.object)));
     }
     for (const auto& exchange : open) {
-      if (is_available)
-        is_available = await_answer(exchange, stop).code < 500;
-      else if (exchange != nullptr)
+      if (is_available) {
+        const int code = await_answer(exchange, stop).code;
+        is_available = code < 500;
+        created += code == 201 ? 1 : 0;
+      } else if (exchange != nullptr) {
         exchange->close();
+      }
     }
   }
+  has_filled_cluster_ = created == objects.size();
 }
 
 Result<void> Registry::bootstrap(std::stop_token stop) {
@@ -222,7 +227,6 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   // The server must start without this key, because the operator needs it to repair the encryption keys.
   if (const Result<void> loaded = core_->account_tokens.load(); !loaded.ok())
     log_info("tokens cannot be issued yet", {{"reason", loaded.error().message}});
-  prepare_sieves_at_start(core_->store, *core_->catalogue.get(), stop);
   core_->bootstrapped = true;
   api_service_watch_->start();
   address_repair_->start();

@@ -122,6 +122,7 @@ class Registry {
                                             const std::string& body);
   void fill_new_cluster(const std::stop_token& stop);
   std::unique_ptr<Core> core_;
+  bool has_filled_cluster_ = false;  // this process has created all default objects, so none needs an update
   std::function<Result<void>(std::stop_token)> make_objects_;  // make_system_objects() of system/bootstrap.h
   std::unique_ptr<ServerEndpoints> endpoints_;
   std::unique_ptr<EventExpiry> event_expiry_;

@@ -188,8 +188,7 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   return out;
 }
 
-Result<PreparedUsers> prepare_users(const CertificateOptions& options) {
-  COX_ASSIGN_OR_RETURN(const pki::Authorities ca, ensure_authorities(options));
+Result<PreparedUsers> prepare_users(const CertificateOptions& options, const pki::Authorities& ca) {
   const User users[] = {{"admin", "kubernetes-admin", {"system:masters"}},
                         {"scheduler", "system:kube-scheduler"},
                         {"controller-manager", pki::kControllerManagerUser},
@@ -213,7 +212,8 @@ Result<void> publish_users(const CertificateOptions& options, const PreparedUser
 }
 
 Result<void> ensure_users(const CertificateOptions& options) {
-  COX_ASSIGN_OR_RETURN(const PreparedUsers prepared, prepare_users(options));
+  COX_ASSIGN_OR_RETURN(const pki::Authorities ca, ensure_authorities(options));
+  COX_ASSIGN_OR_RETURN(const PreparedUsers prepared, prepare_users(options, ca));
   return publish_users(options, prepared);
 }
 

@@ -62,7 +62,7 @@ struct PreparedUsers {
 // These are the two steps of ensure_users(). The first ensures that the client certificates exist, which is
 // slow. The second writes the files that contain this server's address: the kubeconfigs, and the serving
 // certificate of this host's kubelet.
-Result<PreparedUsers> prepare_users(const CertificateOptions& options);
+Result<PreparedUsers> prepare_users(const CertificateOptions& options, const pki::Authorities& ca);
 Result<void> publish_users(const CertificateOptions& options, const PreparedUsers& prepared);
 
 // Returns kInvalidArgument if no Node can have this name.

@@ -102,7 +102,7 @@ bool may_share_store(const ServerOptions& options) {
 }
 
 Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
-                                                 const ServerCertificates& certificates,
+                                                 const FutureCertificates& certificates,
                                                  const std::string& advertise_address) {
   if (is_etcd(options)) return open_etcd(options);
   if (!(options.etcd_prefix + options.etcd_ca_path + options.etcd_certificate_path + options.etcd_key_path)
@@ -117,7 +117,10 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
     return make_error(
         ErrorCode::kInvalidArgument,
         "--store must be local, memory or etcd://HOST:PORT,..., not \"" + options.store_backend + "\"");
-  if (!options.initial_cluster.empty()) return open_group(options, certificates, advertise_address);
+  if (!options.initial_cluster.empty()) {
+    COX_RETURN_IF_ERROR(certificates.get());
+    return open_group(options, *certificates.get(), advertise_address);
+  }
   if (options.member_id != 0)
     return make_error(ErrorCode::kInvalidArgument, "--member-id requires --initial-cluster");
   COX_RETURN_IF_ERROR(check_store_is_there(options));

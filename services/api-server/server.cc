@@ -234,6 +234,18 @@ std::unique_ptr<registry::History> open_history(const ServerOptions& options, st
               static_cast<std::uint64_t>(options.history_max_mib) << 20, may_share_store(options)});
 }
 
+Result<void> complete_options(registry::Options& registry_options, const ServerOptions& options,
+                              const ServerCertificates& certificates, store::Store& store) {
+  COX_ASSIGN_OR_RETURN(registry_options.auditor,
+                       open_audit_log(options.audit, options.data_dir, certificates));
+  registry_options.seats = options.max_requests_inflight + options.max_mutating_requests_inflight;
+  registry_options.event_ttl_ms = options.event_ttl_s * 1000;
+  registry_options.several_servers = may_share_store(options);
+  registry_options.store_admin = store::admin_of(store);
+  registry_options.kubelet_client = kubelet_client_of(certificates);
+  return {};
+}
+
 // `issue-cluster` writes this file, and the api-server deletes it when it next starts.
 constexpr const char* kNewClusterFile = "/NEW-CLUSTER";
 
@@ -308,20 +320,19 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_ASSIGN_OR_RETURN(const auto lock, store::posix_env().lock(options.data_dir + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const CertificateOptions wanted, certificate_options(options, advertise));
   COX_RETURN_IF_ERROR(check_empty_member(options));
-  COX_ASSIGN_OR_RETURN(ServerCertificates certificates, ensure_server_certificates(wanted));
-  // The certificates of the clients take as long as opening a small store, so another thread prepares them.
-  std::future<Result<PreparedUsers>> preparing = std::async(prepare_users, wanted);
-  COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
+  // The certificates take as long as opening a small store, so other threads prepare them.
+  const FutureCertificates issuing = std::async(std::launch::async, ensure_server_certificates, wanted);
+  std::future<Result<PreparedUsers>> preparing =
+      std::async(std::launch::async, [issuing, wanted]() -> Result<PreparedUsers> {
+        COX_RETURN_IF_ERROR(issuing.get());
+        return prepare_users(wanted, issuing.get()->authorities);
+      });
+  COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, issuing, advertise));
+  COX_ASSIGN_OR_RETURN(const ServerCertificates certificates, issuing.get());
   ::unlink((options.data_dir + kNewClusterFile).c_str());
 
-  COX_ASSIGN_OR_RETURN(registry_options.auditor,
-                       open_audit_log(options.audit, options.data_dir, certificates));
+  COX_RETURN_IF_ERROR(complete_options(registry_options, options, certificates, *store));
   registry_options.advertise_address = advertise;
-  registry_options.seats = options.max_requests_inflight + options.max_mutating_requests_inflight;
-  registry_options.event_ttl_ms = options.event_ttl_s * 1000;
-  registry_options.several_servers = may_share_store(options);
-  registry_options.store_admin = store::admin_of(*store);
-  registry_options.kubelet_client = kubelet_client_of(certificates);
   COX_ASSIGN_OR_RETURN(const registry::FrontProxy front_proxy, front_proxy_of(certificates));
 
   // The kernel may choose the port, and objects and kubeconfigs must contain the real port. So the server
@@ -334,15 +345,17 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   ServerOptions real = options;
   real.port = server->port();
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));
-  const Result<PreparedUsers> prepared = preparing.get();
-  // A failure is retried, because opening the store may have freed disk space.
-  COX_RETURN_IF_ERROR(prepared.ok() && real.port == options.port ? publish_users(users, *prepared)
-                                                                 : ensure_users(users));
+  std::future<Result<void>> publishing = std::async(std::launch::async, [&] {
+    const Result<PreparedUsers> prepared = preparing.get();
+    // A failure is retried, because opening the store may have freed disk space.
+    return prepared.ok() && real.port == options.port ? publish_users(users, *prepared) : ensure_users(users);
+  });
   store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port),
                        sealed);
   const auto history = open_history(options, *store);
   registry = std::make_unique<registry::Registry>(*store, registry_options);
   registry->set_front_proxy(front_proxy);
+  COX_RETURN_IF_ERROR(publishing.get());
   gate.store(registry.get(), std::memory_order_release);
   const std::jthread renewal([&](const std::stop_token& stop) { renew_certificates(wanted, users, stop); });
   std::jthread notes([&](const std::stop_token& stop) {

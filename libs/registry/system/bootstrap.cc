@@ -203,15 +203,30 @@ std::string stored_key_of(const SystemObject& object) {
                     object.document.get_string_path({"metadata", "name"}));
 }
 
-// An idle api-server asks this every few seconds, so it neither builds the objects nor sends requests.
-bool has_system_objects(store::Store& store) {
-  static const std::vector<std::string> keys = [] {
-    std::vector<std::string> all;
-    for (const SystemObject& object : system_objects(*Catalogue::built_in()))
-      all.push_back(stored_key_of(object));
+struct SystemKeys {
+  std::vector<std::string> objects, others;  // `others` are written together with the objects
+};
+
+const SystemKeys& system_keys() {
+  static const SystemKeys keys = [] {
+    SystemKeys all;
+    for (const SystemObject& object : system_objects(*Catalogue::built_in())) {
+      const std::string name = object.document.get_string_path({"metadata", "name"});
+      all.objects.push_back(stored_key_of(object));
+      if (object.kind->resource->plural == "namespaces") all.others.push_back(claim_key("namespace/" + name));
+      if (object.kind->strategy->companions == nullptr) continue;
+      for (const json::Value& companion : object.kind->strategy->companions(object.document))
+        all.others.push_back(companion_key(companion));
+    }
     return all;
   }();
-  return std::ranges::all_of(keys, [&](const std::string& key) { return store.get(key).ok(); });
+  return keys;
+}
+
+// An idle api-server asks this every few seconds, so it neither builds the objects nor sends requests.
+bool has_system_objects(store::Store& store) {
+  return std::ranges::all_of(system_keys().objects,
+                             [&](const std::string& key) { return store.get(key).ok(); });
 }
 
 Result<void> write_system_object(const SystemObject& object, store::Store& store, const OwnCall& call,
@@ -259,15 +274,8 @@ std::vector<std::string> vital_keys() {
   keys.emplace_back("/registry/networking.k8s.io/servicecidrs/kubernetes");
   keys.emplace_back(kSigningKeyRow);
   keys.emplace_back(kPublicKeyPrefix);
-  const Catalogue& catalogue = *Catalogue::built_in();
-  for (const SystemObject& object : system_objects(catalogue)) {
-    const std::string name = object.document.get_string_path({"metadata", "name"});
-    keys.push_back(stored_key_of(object));
-    if (object.kind->resource->plural == "namespaces") keys.push_back(claim_key("namespace/" + name));
-    if (object.kind->strategy->companions == nullptr) continue;
-    for (const json::Value& companion : object.kind->strategy->companions(object.document))
-      keys.push_back(companion_key(companion));
-  }
+  keys.append_range(system_keys().objects);
+  keys.append_range(system_keys().others);
   return keys;
 }
 

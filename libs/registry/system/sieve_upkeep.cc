@@ -38,20 +38,15 @@ bool prepare_sieves(const store::Store& store, const Catalogue& catalogue, std::
   return true;
 }
 
-void prepare_sieves_at_start(const store::Store& store, const Catalogue& catalogue,
-                             const std::stop_token& stop) {
-  constexpr std::int64_t kMostUs = 2'000'000;
-  prepare_sieves(store, catalogue, kLeastObjects, time_limit(kMostUs, stop));
-}
-
 void keep_sieves_prepared(const store::Store& store, const CurrentCatalogue& catalogue,
                           const std::stop_token& stop) {
   constexpr std::int64_t kLeastWrites = 100;
   constexpr std::int64_t kSliceUs = 20'000, kPauseFactor = 24, kBusyMs = 100, kIdleMs = 500;
   // Each write adds to the time, so that the thread keeps pace with a client that creates many objects.
+  // After a start, all earlier writes count.
   constexpr std::int64_t kUsPerWrite = 5, kMostCreditUs = 500'000;
   store::Revision prepared = 0, credited = 0;
-  for (std::int64_t pause_ms = kIdleMs; sleep_for_ms(pause_ms, stop);) {
+  for (std::int64_t pause_ms = kBusyMs; sleep_for_ms(pause_ms, stop);) {
     pause_ms = std::min(2 * pause_ms, kIdleMs);
     contain("preparation for selectors", [&] {
       const store::Revision revision = store.revision();

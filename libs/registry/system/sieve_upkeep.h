@@ -16,10 +16,6 @@ namespace coxswain::registry {
 bool prepare_sieves(const store::Store& store, const Catalogue& catalogue, std::int64_t least_objects,
                     const std::function<bool()>& goes_on);
 
-// Calls prepare_sieves() at full speed, for two seconds at most.
-void prepare_sieves_at_start(const store::Store& store, const Catalogue& catalogue,
-                             const std::stop_token& stop);
-
 // Calls prepare_sieves() after writes, with at most 4 % of one CPU core and 5 us for each write, until `stop`
 // is requested.
 void keep_sieves_prepared(const store::Store& store, const CurrentCatalogue& catalogue,

@@ -9,6 +9,15 @@ constexpr std::int64_t kMegabyte = 1024 * 1024;
 constexpr std::int64_t kSmallest = 23 * kMegabyte;  // smaller sizes do not affect the score
 constexpr std::int64_t kLargestPerContainer = 1000 * kMegabyte;
 
+// An image that all nodes have, or none, favours no node. To find that out for each node would take a third
+// of the whole attempt.
+Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes) {
+  return {.skip = std::ranges::all_of(pod.images, [&](const std::string& image) {
+            const auto spread = cluster.image_nodes().find(image);
+            return spread == cluster.image_nodes().end() || spread->second == std::ssize(cluster.nodes());
+          })};
+}
+
 // Bytes of the pod's images that the node has, each scaled by how widely the image is spread, so that
 // one node with an image does not draw all pods.
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
@@ -29,6 +38,8 @@ std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
 
 }  // namespace
 
-Plugin image_locality() { return {.name = "ImageLocality", .order = 170, .score = score}; }
+Plugin image_locality() {
+  return {.name = "ImageLocality", .order = 170, .pre_score = pre_score, .score = score};
+}
 
 }  // namespace coxswain::scheduler
