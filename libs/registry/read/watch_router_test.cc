@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <span>
 
 #include "libs/registry/test_cluster.h"
 
@@ -48,11 +49,14 @@ struct Routing {
   store::Revision put(const std::string& key, const std::string& letters) const {
     return store->txn_wait({.ops = {{.key = key, .value = letters}}}).value().revision;
   }
-  void open(const std::string& letters) {
+  // A watcher that reads before its group is large enough waits in the store, which then wakes it once for
+  // any event. So all `count` watchers are opened before the first one reads.
+  void open(const std::string& letters, std::size_t count = 1) {
     store::Sieve sieve{describe_letters};
     for (const char letter : letters) sieve.wanted.emplace_back(store::SieveTerms{letter_term(letter)});
-    watches.push_back({letters, router->watch("/a/", store->revision(), sieve).value()});
-    watches.back().read();
+    for (std::size_t i = 0; i < count; ++i)
+      watches.push_back({letters, router->watch("/a/", store->revision(), sieve).value()});
+    for (LetterWatch& watch : std::span(watches).last(count)) watch.read();
   }
   // Lets only the woken watches read.
   bool read_until(const std::function<bool()>& holds) {
@@ -116,11 +120,11 @@ TEST_CASE_METHOD(Routing, "routed watchers get each wanted event once and in ord
 }
 
 TEST_CASE_METHOD(Routing, "a routed watcher sleeps through other events, also if they are compacted") {
-  for (std::size_t i = 0; i < WatchRouter::kLeastWatchers; ++i) open("x");
+  open("x", WatchRouter::kLeastWatchers);
   open("z");  // only the router can wake this one, while the next one may read ahead of the router
   open("ab");
-  for (LetterWatch& watch : watches) watch.read();
   for (int i = 0; i < 100; ++i) put("/a/1", "a");
+  CHECK_FALSE(*watches[0].is_woken);
   const store::Revision wanted = put("/a/2", "abz");
   REQUIRE(read_until([&] { return !watches.back().seen.empty() && !watches.end()[-2].seen.empty(); }));
   CHECK(watches.back().seen == std::vector{wanted});
@@ -133,8 +137,7 @@ TEST_CASE_METHOD(Routing, "a routed watcher sleeps through other events, also if
 }
 
 TEST_CASE_METHOD(Routing, "a watcher that is behind does not fall asleep") {
-  for (std::size_t i = 0; i < WatchRouter::kLeastWatchers; ++i) open("x");
-  for (LetterWatch& watch : watches) watch.read();
+  open("x", WatchRouter::kLeastWatchers);
   const store::Revision start = store->revision();
   store::Revision last = 0;
   for (int i = 0; i < 10; ++i) last = put("/other", "");

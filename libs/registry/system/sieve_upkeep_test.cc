@@ -1,5 +1,8 @@
 #include "libs/registry/system/sieve_upkeep.h"
 
+#include <chrono>
+#include <thread>
+
 #include "libs/registry/test_cluster.h"
 
 namespace coxswain::registry {
@@ -49,7 +52,7 @@ TEST_CASE("a prepared index leaves no work to the first selector, and hides no o
   CHECK(by_field("metadata.namespace!%3Dother") >= 600);
 }
 
-TEST_CASE("a server prepares its large kinds before it is ready") {
+TEST_CASE("large kinds that were stored before the start are prepared without any request") {
   Cluster cluster;
   for (int first = 0; first < 4'000; first += 50) {
     store::Txn txn;
@@ -61,7 +64,11 @@ TEST_CASE("a server prepares its large kinds before it is ready") {
     return prepare_sieves(*cluster.store, *Catalogue::built_in(), 4'000, [] { return false; });
   };
   CHECK_FALSE(is_prepared());
-  cluster.restart();
+  const std::jthread upkeep([&](const std::stop_token& stop) {
+    keep_sieves_prepared(*cluster.store, cluster.registry->catalogue(), stop);
+  });
+  for (int i = 0; i < 6'000 && !is_prepared(); ++i)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
   CHECK(is_prepared());
 }
 
