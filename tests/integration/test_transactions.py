@@ -174,6 +174,25 @@ def test_charges_of_other_clients_do_not_restart_an_uncharged_transaction(s):
     equal(next(used), 1, "the number of attempts")
 
 
+def test_a_quota_that_is_tightened_meanwhile_limits_the_transaction(s):
+    def limit(hard):
+        patch(s, CORE + "/resourcequotas/q", {"spec": {"hard": hard}})
+        patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": hard, "used": hard}})
+    created(s, CORE + "/resourcequotas", {"metadata": {"name": "q"}})
+    limit({"pods": "0"})
+    created(s, CORE + "/services", {"metadata": {"name": "a"}, "spec": {"ports": [{"port": 80}]}})
+    intercept(s, "last", lambda _: limit({"services.nodeports": "0"}))
+    check("exceeded quota" in refused(s, [change(CORE + "/services/a", spec={"type": "NodePort"}), create(MAPS, "last")], 403, 0), "the reason")
+
+
+def test_concurrent_writes_share_the_reserved_node_ports_of_their_namespace(s):
+    def service(name, first):
+        ports = [{"name": f"p{port}", "port": port, "nodePort": port} for port in range(first, first + 20)]
+        return create(CORE + "/services", name, spec={"type": "NodePort", "ports": ports})
+    intercept(s, "last", lambda _: s.call("POST", CORE + "/services", service("other", 32600)["body"]))
+    check("this namespace has 32" in refused(s, [service("held", 32700), create(MAPS, "last")], 422, 0), "the reason")
+
+
 def test_a_user_has_few_open_transactions(s):
     eve, release = user(s, "eve", EDITS_MAPS), threading.Event()
     intercept(s, "slow", lambda _: release.wait(20))

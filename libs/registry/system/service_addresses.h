@@ -45,6 +45,10 @@ class NodePortShare {
   NodePortShare(const ClusterSettings& settings, std::string ns, std::string name, Owner owner);
   // Returns true if the Service may not have this free port. Otherwise the port is counted as used.
   bool denies(const std::string& claim);
+  // Two writes that count at the same time would both find room. So a write that has taken reserved ports
+  // must change the key of guard_claim(), on the condition that it has not changed since before the count.
+  bool has_taken_reserved() const { return has_taken_reserved_; }
+  std::string guard_claim() const;
 
  private:
   std::set<std::int64_t> reserved_ports_of_namespace() const;
@@ -53,6 +57,7 @@ class NodePortShare {
   const std::string ns_, name_;
   const Owner owner_;
   std::optional<std::set<std::int64_t>> used_;  // the reserved ports that the namespace has
+  bool has_taken_reserved_ = false;
 };
 
 // Sets clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy and nodePort. An update keeps the old values of

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "libs/common/base/text_map.h"
+#include "libs/common/json/projection.h"
 #include "libs/store/health.h"
 
 namespace coxswain::registry {
@@ -11,6 +12,15 @@ namespace {
 
 void mix(std::uint64_t& hash, std::string_view text) {
   hash = hash_text(std::to_string(hash) + " " + std::string(text));
+}
+
+std::string limits_of(const store::Entry& quota) {
+  json::Projection fields;
+  fields.add("spec");
+  fields.add("status.hard");
+  std::string text = std::to_string(quota.create_revision);
+  fields.copy(quota.value, text);
+  return text;
 }
 
 }  // namespace
@@ -37,12 +47,13 @@ void Premises::add_object(const std::string& key) {
 }
 
 void Premises::add_list(const std::string& prefix, std::size_t limit) {
-  // Every charge changes a quota. The quotas that the transaction charges are conditions of its commit.
-  const bool ignores_changes = prefix.starts_with("/registry/core/resourcequotas/");
-  add("list " + prefix, [this, prefix, limit, ignores_changes] {
+  // Every charge changes a quota, so only its limits count here. The quotas that the transaction charges are
+  // conditions of its commit.
+  const bool is_of_quotas = prefix.starts_with("/registry/core/resourcequotas/");
+  add("list " + prefix, [this, prefix, limit, is_of_quotas] {
     std::uint64_t hash = 0;
     for (const store::EntryPtr& entry : store_.range({.prefix = prefix, .limit = limit}).value_or({}).entries)
-      mix(hash, std::to_string(ignores_changes ? entry->create_revision : entry->mod_revision));
+      mix(hash, is_of_quotas ? limits_of(*entry) : std::to_string(entry->mod_revision));
     return hash;
   });
 }

@@ -70,6 +70,8 @@ api::ApiResult<void> allocate(Attempt& attempt) {
     return found.ok() ? std::string((*found)->value) : std::string();
   };
   NodePortShare share(*attempt.call.context().settings, operation.ns, operation.name, owner);
+  const std::string guard = claim_key(share.guard_claim());
+  const Result<store::EntryPtr> guard_before = attempt.call.store().get(guard);
   const ClaimTaken taken = [&](const std::string& claim) {
     return !owner(claim).empty() || is_reserved_for_another(attempt, claim) || share.denies(claim);
   };
@@ -79,6 +81,10 @@ api::ApiResult<void> allocate(Attempt& attempt) {
   context.service_cidrs = cidrs.ready;
   strategy.allocate(context, operation.old, attempt.operation.object, taken, causes);
   if (!causes.empty()) return invalid_object(attempt, std::move(causes));
+  if (share.has_taken_reserved()) {
+    attempt.txn.compares.push_back({guard, guard_before.ok() ? (*guard_before)->mod_revision : 0});
+    attempt.txn.ops.push_back({store::Op::Type::kPut, guard, operation.ns});
+  }
   return {};
 }
 
