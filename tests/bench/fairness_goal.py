@@ -27,7 +27,11 @@ def main():
             while len(factors) < ATTEMPTS and min(factors, default=3) > 2:
                 result = run(options, "fairness_bench", "--greedy", b.kubeconfig, *others, *flags, "--ms", 1_500, "--idle-priority")
                 check(result["whole"]["get"]["failed"] == 0, f"no request of the other user fails: {result}")
-                check(result["listed"] > 0 or result["bytes"] > 10_000_000, f"the flood gets answers: {result}")
+                if result["listed"] == 0 and result["bytes"] <= 10_000_000:
+                    # The flood has idle priority, so other programs can keep it from running. Such an attempt cannot pass.
+                    print(f"the flood has got no answers: {result}", flush=True)
+                    factors.append(float("inf"))
+                    continue
                 renewals = [result[phase][holder] for phase in ("onset", "busy") for holder in ("lease", "leader")]
                 check(all(each["failed"] == 0 and each["max"] < LATE_LEASE_MS for each in renewals),
                       f"a node and a leader renew their Leases in time: {result}")
