@@ -268,6 +268,17 @@ std::string Inquiry::similar_name(const std::string& resource, const std::string
   return "";
 }
 
+void Inquiry::offer_undelete(Finding& finding, const std::string& resource, const std::string& ns,
+                             const std::string& name) {
+  constexpr std::size_t kMostSearches = 5;  // each one may read the disk
+  const auto [known, is_new] = deletions_.try_emplace(resource + "/" + ns + "/" + name);
+  if (is_new && deletions_.size() <= kMostSearches) known->second = source.find_deletion(resource, ns, name);
+  if (!known->second) return;
+  const auto& [unix_ms, user] = *known->second;
+  finding.because("It was deleted " + since(unix_ms) + " ago" + (user.empty() ? "" : " by " + user) + ".")
+      .step("If that was a mistake, bring it back.", command({"undelete", resource + "/" + name}, ns));
+}
+
 const Value& Inquiry::warning(const Value& object, std::string_view reason, std::string_view part,
                               const std::string& container) {
   const std::string ns = ns_of(object).empty() ? "default" : ns_of(object);

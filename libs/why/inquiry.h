@@ -87,6 +87,9 @@ class Inquiry {
   const std::vector<PodGroup>& pod_groups(const std::string& ns);
   // Returns the name of an object that was probably meant, or "".
   std::string similar_name(const std::string& resource, const std::string& ns, const std::string& name);
+  // If the missing object was deleted recently, says so in the finding, and proposes `undelete`.
+  void offer_undelete(Finding& finding, const std::string& resource, const std::string& ns,
+                      const std::string& name);
   // Returns the latest Warning event of the object with this reason ("": any), or a null value. The message
   // must contain `part`, and the event must be about `container` if one is given.
   const Value& warning(const Value& object, std::string_view reason, std::string_view part = "",
@@ -120,6 +123,7 @@ class Inquiry {
 
   std::map<std::string, Listing> listings_;
   std::map<std::string, std::optional<Item>> objects_;
+  std::map<std::string, std::optional<Source::Deletion>> deletions_;
   std::map<std::string, bool> examined_;
   std::map<const Value*, const Value*> workloads_;  // the results of workload_of()
   std::set<std::string> notes_;

@@ -350,11 +350,13 @@ const Value* check_backend(Inquiry& q, const Value& user, const std::string& ns,
   if (service.object != nullptr) q.examine(*service.object);
   if (!service.is_missing) return service.object;
   const std::string meant = q.similar_name("services", ns, name);
-  q.add(Level::kCause, "MissingService", user,
-        "The Service " + ns + "/" + name + ", which the " + title_of(user) + " uses, does not exist.")
-      .step(meant.empty() ? "Create the Service, or correct its name."
-                          : "If you meant the Service " + meant + ", correct the name.",
-            command_on(user, "edit"));
+  Finding& finding =
+      q.add(Level::kCause, "MissingService", user,
+            "The Service " + ns + "/" + name + ", which the " + title_of(user) + " uses, does not exist.");
+  q.offer_undelete(finding, "services", ns, name);
+  finding.step(meant.empty() ? "Create the Service, or correct its name."
+                             : "If you meant the Service " + meant + ", correct the name.",
+               command_on(user, "edit"));
   return nullptr;
 }
 
@@ -370,17 +372,19 @@ void check_ingress(Inquiry& q, const Value& ingress) {
     const auto lacks = [&](const char* key) {
       return secret.object != nullptr && members(*secret.object, "data").find(key) == nullptr;
     };
-    if (secret.is_missing || lacks("tls.crt") || lacks("tls.key"))
-      q.add(Level::kCause, "MissingCertificate", ingress,
-            "The Secret " + name + " for HTTPS " +
-                (secret.is_missing ? "does not exist." : "lacks tls.crt or tls.key."))
-          .step("Create it from your certificate and key.",
-                name.starts_with('-')
-                    ? ""
-                    : command({"create", "secret", "tls", name, "--cert=tls.crt", "--key=tls.key"},
-                              ns_of(ingress)));
-    else if (secret.object != nullptr)
+    if (secret.is_missing || lacks("tls.crt") || lacks("tls.key")) {
+      Finding& finding = q.add(Level::kCause, "MissingCertificate", ingress,
+                               "The Secret " + name + " for HTTPS " +
+                                   (secret.is_missing ? "does not exist." : "lacks tls.crt or tls.key."));
+      if (secret.is_missing) q.offer_undelete(finding, "secrets", ns_of(ingress), name);
+      finding.step("Create it from your certificate and key.",
+                   name.starts_with('-')
+                       ? ""
+                       : command({"create", "secret", "tls", name, "--cert=tls.crt", "--key=tls.key"},
+                                 ns_of(ingress)));
+    } else if (secret.object != nullptr) {
       check_expiry(q, ingress, *secret.object);
+    }
   }
   if (lacks_class) return;
   if (const Value& event = q.warning(ingress, api::kNotRouted);

@@ -19,6 +19,7 @@ class References {
       Finding& finding =
           q_.add(Level::kCause, "Missing" + kind, pod_, "The " + kind + " " + name + " does not exist.")
               .because(user + " needs it.");
+      q_.offer_undelete(finding, resource, ns_of(pod_), name);
       if (const std::string meant = kind == "Secret" ? "" : q_.similar_name(resource, ns_of(pod_), name);
           !meant.empty())
         advise_change(finding, q_.workload_of(pod_),

@@ -9,7 +9,7 @@
 //   finding about two objects. says TEXT, omits TEXT   the last answer has this text in one of its strings,
 //   or in none
 //
-// It is 2027-01-01T01:00:00Z.
+// It is 2027-01-01T01:00:00Z. The history has the deletion of each name that begins with "deleted".
 #include "libs/why/why.h"
 
 #include <map>
@@ -110,6 +110,10 @@ class FakeCluster : public Source {
   std::optional<ServedKind> find_kind(const std::string& api_version, const std::string& kind) override {
     if (api_version != "v1") return std::nullopt;
     return ServedKind{to_lower(kind) + "s", !kWithoutNamespace.contains(kind)};
+  }
+  std::optional<Deletion> find_deletion(const std::string&, const std::string&,
+                                        const std::string& name) override {
+    return name.starts_with("deleted") ? std::optional(Deletion{kNowMs - 300'000, "bob"}) : std::nullopt;
   }
   bool is_out_of_time() override { return hidden.contains("time"); }
 

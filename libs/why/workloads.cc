@@ -228,12 +228,14 @@ void check_autoscaler(Inquiry& q, const Value& autoscaler) {
   const Lookup target = resource.empty() ? Lookup{} : q.get(resource, ns_of(autoscaler), name);
   if (target.is_missing) {
     const std::string meant = q.similar_name(resource, ns_of(autoscaler), name);
-    q.add(Level::kCause, "MissingTarget", autoscaler,
-          "The " + kind + " " + name + " that the autoscaler should scale does not exist.")
-        .step(
-            meant.empty() ? "Correct scaleTargetRef." : "If you meant " + meant + ", correct scaleTargetRef.",
-            meant.empty() ? command_on(autoscaler, "edit")
-                          : patch_command(autoscaler, "spec.scaleTargetRef.name", meant));
+    Finding& finding =
+        q.add(Level::kCause, "MissingTarget", autoscaler,
+              "The " + kind + " " + name + " that the autoscaler should scale does not exist.");
+    q.offer_undelete(finding, resource, ns_of(autoscaler), name);
+    finding.step(
+        meant.empty() ? "Correct scaleTargetRef." : "If you meant " + meant + ", correct scaleTargetRef.",
+        meant.empty() ? command_on(autoscaler, "edit")
+                      : patch_command(autoscaler, "spec.scaleTargetRef.name", meant));
     return;
   }
   const bool is_explained = target.object != nullptr && q.examine(*target.object);

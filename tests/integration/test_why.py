@@ -174,6 +174,23 @@ def test_a_stuck_namespace_names_what_holds_it(s):
     equal(s.call("GET", "/api/v1/namespaces/old/secrets/held").status, 404, "the Secret afterwards")
 
 
+def test_a_deleted_object_is_offered_back_only_to_those_who_may_see_its_history(s):
+    def offer(context=None):
+        missing = next(one for one in why(s, "ingress/i", context)["findings"] if one["reason"] == "MissingService")
+        return [missing["evidence"], missing["next"][0]["command"]] if missing["evidence"] else None
+    ingress = {"metadata": {"name": "i"}, "spec": {"defaultBackend": {"service": {"name": "web", "port": {"number": 80}}}}}
+    created(s, "/apis/networking.k8s.io/v1/namespaces/default/ingresses", ingress)
+    equal(offer(), None, "a Service that has never existed")
+    created(s, f"{CORE}/services", {"metadata": {"name": "web"}, "spec": {"ports": [{"port": 80}]}})
+    s.call("DELETE", f"{CORE}/services/web")
+    evidence, command = wait_until("the history has the deletion", 30, offer, 0.05)
+    check(evidence[0].endswith(" ago by kubernetes-admin."), evidence)
+    eve = user(s, "eve", {"apiGroups": ["networking.k8s.io"], "resources": ["ingresses"], "verbs": ["get"]})
+    check("kubernetes-admin" not in json.dumps(why(s, "ingress/i", eve)), "a user who may not read Services learns nothing")
+    shell(s, command)
+    equal(s.call("GET", f"{CORE}/services/web").status, 200, "the Service after the proposed command")
+
+
 def test_the_command_prints_the_cause_first_and_nothing_that_a_pod_could_abuse(s):
     add_node(s, "one", "2")
     equal(shell(s, "coxctl why node one"), "Node one is healthy.\n", "a healthy object")

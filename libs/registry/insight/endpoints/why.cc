@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "libs/common/base/clock.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
+#include "libs/registry/insight/past.h"
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry::insight {
@@ -13,7 +15,7 @@ namespace {
 
 class CallersObjects : public why::Source {
  public:
-  explicit CallersObjects(Reader& reader) : reader_(reader) {}
+  explicit CallersObjects(const Request& request) : request_(request), reader_(request.reader) {}
 
   std::optional<std::string_view> get(const std::string& resource, const std::string& ns,
                                       const std::string& name) override {
@@ -55,9 +57,35 @@ class CallersObjects : public why::Source {
     return ServedKind{name_of_kind(*entry), entry->resource->namespaced};
   }
 
+  // The answer is useful without this, so the search is short, and its failures are ignored.
+  std::optional<Deletion> find_deletion(const std::string& resource, const std::string& ns,
+                                        const std::string& name) override {
+    constexpr std::int64_t kSearchMs = 20;
+    const auto kind = reader_.kind_named(resource);
+    api::ApiResult<Past> past = Past::open(request_);
+    if (!kind.ok() || !past.ok() || (ns + name).contains('/')) return std::nullopt;
+    const std::optional<store::Revision> after = past->visible_after(**kind, ns, name);
+    if (!after) return std::nullopt;
+    const archive::Query query{.prefix = object_key(*(*kind)->resource, ns, name),
+                               .is_key = true,
+                               .after = *after,
+                               .with_values = false,
+                               .is_late = [end_ms = system_clock().now_ms() + kSearchMs] {
+                                 return system_clock().now_ms() > end_ms;
+                               }};
+    std::optional<Deletion> found;
+    static_cast<void>(past->unfiltered_changes(query, [&](const archive::Change& newest) {
+      if (newest.type() == archive::ChangeType::kDeleted)
+        found = {newest.unix_ms, describe_change(newest).get_string_path({"author", "user"})};
+      return false;
+    }));
+    return found;
+  }
+
   bool is_out_of_time() override { return reader_.is_out_of_time(); }
 
  private:
+  const Request& request_;
   Reader& reader_;
   Entries held_;
 };
@@ -71,7 +99,7 @@ api::ApiResult<json::Value> answer_why(const Request& request) {
   if (name.empty()) name = ns;
   COX_ASSIGN_OR_RETURN(const Kind* kind, reader.kind_named(kind_name.empty() ? "namespaces" : kind_name));
   const api::ApiResult<store::EntryPtr> entry = reader.get(*kind, ns, name);
-  CallersObjects objects(reader);
+  CallersObjects objects(request);
   json::Value answer;
   if (entry.ok()) {
     COX_ASSIGN_OR_RETURN(const json::Value object, decode_stored(**entry));
