@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/apply_patch.h"
+#include "cli/change_cause.h"
 #include "libs/api/patch/difference.h"
 #include "libs/api/patch/patch.h"
 #include "libs/common/base/strings.h"
@@ -65,6 +66,8 @@ std::vector<Argument> change_arguments(ChangeOptions& options, unsigned flags) {
        {"--subresource", &options.subresource, "Change this subresource, for example status or scale"}},
       {kResourceVersionFlag,
        {"--resource-version", &options.resource_version, "Change the object only if it has this version"}},
+      {kRecordFlag,
+       {"--record", &options.record, "Write this command into the annotation that `rollout history` shows"}},
   };
   std::vector<Argument> arguments;
   for (const auto& [flag, argument] : all)
@@ -105,7 +108,27 @@ std::string Change::query() const {
 // An object that has the annotation keeps it up to date, also without --save-config.
 json::Value Change::to_send(const Item& item) const {
   const bool has_annotation = item.object.find_path({"metadata", "annotations", kLastApplied}) != nullptr;
-  return options_.save_config || has_annotation ? with_last_applied(item.object) : item.object;
+  json::Value object = item.object;
+  record(object);
+  return options_.save_config || has_annotation ? with_last_applied(std::move(object)) : object;
+}
+
+void Change::record(json::Value& object) const {
+  if (!options_.record) return;
+  std::string cause = change_cause(own_arguments(), object.get_string("kind") == "Secret");
+  member_at(object, {"metadata", "annotations"}).set(kChangeCause, std::move(cause));
+}
+
+Change::Answer Change::record_after(client::ApiClient* api, const Item& item, Answer changed) const {
+  if (!options_.record || !changed.ok()) return changed;
+  if (api == nullptr || dry_run_ != DryRun::kNone) {
+    record(*changed);
+    return changed;
+  }
+  json::Value body = json::Value::object({{"kind", item.kind->kind}});
+  record(body);
+  return WriteRequest{"PATCH", item.path() + query(), std::move(body), "application/merge-patch+json"}.send(
+      *api);
 }
 
 Change::Answer Change::create(client::ApiClient& api, const Item& item) const {
@@ -164,6 +187,7 @@ int Change::edit(client::ApiClient* api, Item item, const Edit& edit) {
     Item edited = item;
     const Result<std::string> operation = edit(edited);
     if (!operation.ok()) return fail(operation.error());
+    record(edited.object);
     json::Value body = api::merge_patch_between(item.object, edited.object);
     std::string version = options_.resource_version;
     if (body.as_object().empty() && version.empty()) return report(std::move(item.object), *operation);

@@ -29,6 +29,7 @@ struct ChangeOptions {
   std::string dry_run = "none";
   std::string validate;  // "": the server's default; kValidateFlag makes it "strict"
   bool save_config = false;
+  bool record = false;
   std::string subresource;
   std::string resource_version;  // for edit_objects(): the object must have this version
 };
@@ -40,6 +41,7 @@ enum ChangeFlags : unsigned {
   kSaveConfigFlag = 8,
   kSubresourceFlag = 16,
   kResourceVersionFlag = 32,
+  kRecordFlag = 64,
 };
 std::vector<Argument> change_arguments(ChangeOptions& options,
                                        unsigned flags = kDryRunFlag | kFieldManagerFlag);
@@ -69,11 +71,16 @@ class Change {
   // These send `item.object` or a patch, and return the object that results. With --dry-run=client nothing is
   // sent. Errors name `item.source`. create() needs no `item.name`.
   Answer create(client::ApiClient& api, const Item& item) const;
-  json::Value to_send(const Item& item) const;  // `item.object`, with the annotation of --save-config
+  json::Value to_send(const Item& item) const;  // `item.object`, with the annotations that flags ask for
   Answer replace(client::ApiClient& api, const Item& item) const;
   // With --dry-run=client or without `api` (--local), the patch is applied to `item.object`.
   Answer patch(client::ApiClient* api, const Item& item, client::PatchType type,
                const json::Value& body) const;
+
+  // These do nothing without --record. record() annotates `object`. record_after() is for a change that
+  // cannot carry the annotation, and sends a patch of its own.
+  void record(json::Value& object) const;
+  Answer record_after(client::ApiClient* api, const Item& item, Answer changed) const;
 
   // The requests that create() and patch() send.
   WriteRequest creation_of(const Item& item) const;

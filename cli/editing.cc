@@ -63,14 +63,18 @@ std::string name_in_edit(const json::Value& object) {
 
 // Returns the edited version of each object. One that was removed from the text stays as it is. Returns none
 // if the text is empty.
-Result<std::vector<json::Value>> read_edited(const std::string& text,
-                                             const std::vector<json::Value>& objects) {
+Result<std::vector<json::Value>> read_edited(const std::string& text, const std::vector<json::Value>& objects,
+                                             bool may_rename) {
   std::vector<std::string> duplicates;
   COX_ASSIGN_OR_RETURN(const std::vector<json::Value> documents,
                        yaml::parse_manifests(text, {.duplicate_keys = &duplicates}));
   if (!duplicates.empty())
     return make_error(ErrorCode::kInvalidArgument, duplicates[0] + " is written twice: remove one of them");
   if (documents.empty()) return documents;
+  if (may_rename) {
+    if (documents.size() == 1 && documents[0].is_object()) return documents;
+    return make_error(ErrorCode::kInvalidArgument, "the file must have exactly one object");
+  }
   std::vector<json::Value> edited = objects;
   for (const json::Value& document : documents) {
     const bool is_list = document.get_string("kind") == "List";
@@ -230,7 +234,7 @@ EditOutcome edit_until_saved(std::vector<json::Value> objects, const SaveEdit& s
     const std::string previous = std::exchange(text, without_header(*content, header));
     if (!closed.ok()) return give_up(closed.error().message);
     if (!errors.empty() && text == previous) return give_up("Edit cancelled, no valid changes were saved.");
-    const Result<std::vector<json::Value>> edited = read_edited(text, objects);
+    const Result<std::vector<json::Value>> edited = read_edited(text, objects, options.may_rename);
     if (!edited.ok()) {
       errors = "error: " + edited.error().message + " (lines are counted from the end of this comment)\n";
     } else if (edited->empty()) {
@@ -271,6 +275,7 @@ EditOutcome edit_items(client::ApiClient& api, const std::vector<Item>& items, c
     for (json::Value* version : {&before, &after})
       for (const char* field : {"uid", "resourceVersion", "generation", "creationTimestamp"})
         member_at(*version, {"metadata"}).erase(field);
+    if (before != after) change.record(after);
     if (options.save_config && before != after) after = with_last_applied(std::move(after));
     const auto make = [&](const Shape& shape) { return three_way_patch(before, after, before, shape); };
     COX_ASSIGN_OR_RETURN(const TypedPatch patch, patch_for_kind(documents, *items[i].kind, make));

@@ -16,7 +16,8 @@ namespace coxswain::cli {
 struct EditOptions {
   bool as_json = false;
   bool windows_line_endings = false;
-  bool confirm = true;  // for terminal_dialog()
+  bool confirm = true;      // for terminal_dialog()
+  bool may_rename = false;  // for a single object that does not exist yet
   // For edit_items():
   bool decode = false;  // the values of Secrets are edited as text
   bool save_config = false;

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string>
 
+#include "cli/change_cause.h"
 #include "cli/plugins.h"
 #include "cli/program.h"
 #include "cli/ui/child.h"
@@ -53,6 +54,7 @@ int run_command(const Command& command, const flags::Parsed& parsed, const Globa
 int run_program(const std::vector<std::string>& words) {
   const Command program = whole_program();
   if (const int code = become_plugin(program, words); code != 0) return code;
+  own_arguments() = words;
   GlobalOptions global;
   const flags::Syntax syntax = program_syntax(program, global, words);
   const flags::Parsed parsed = parse(syntax, words);

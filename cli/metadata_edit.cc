@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/change.h"
+#include "cli/change_cause.h"
 #include "libs/api/meta/names.h"
 #include "libs/common/base/strings.h"
 
@@ -98,7 +99,7 @@ Result<std::string> change_metadata(MetadataMap map, const MetadataChanges& chan
   for (const auto& [key, value] : changes.set) {
     json::Value& values = member_at(object, {"metadata", field});
     const bool differs = values.find(key) != nullptr && values.get_string(key) != value;
-    if (differs && !overwrite && (of_labels || key != "kubernetes.io/change-cause")) {
+    if (differs && !overwrite && (of_labels || key != kChangeCause)) {
       const std::string what = "'" + key + "' already has a value (" + values.get_string(key) + ")";
       return bad_metadata(
           of_labels ? what + ", and --overwrite is false"
@@ -119,16 +120,16 @@ Result<std::string> change_metadata(MetadataMap map, const MetadataChanges& chan
 Command metadata_command(MetadataMap map, Command command) {
   auto o = std::make_shared<MetadataOptions>();
   o->change.field_manager = "kubectl-" + command.name;
-  command.arguments =
-      joined({{{"target",
-                &o->selection.words,
-                "TYPE NAME... or TYPE/NAME..., and then KEY=VALUE to set and KEY- to remove",
-                {.offer = Offer::kObjects}},
-               {"--overwrite", &o->overwrite, "Allow a new value for a key that has one"},
-               {"--list", &o->list, "Print the " + noun_of(map) + "s, and change nothing"}},
-              selection_arguments(o->selection, kByFile | kByLabel | kByField | kByAll | kLocalFlag),
-              change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kResourceVersionFlag),
-              output_arguments(o->output)});
+  command.arguments = joined(
+      {{{"target",
+         &o->selection.words,
+         "TYPE NAME... or TYPE/NAME..., and then KEY=VALUE to set and KEY- to remove",
+         {.offer = Offer::kObjects}},
+        {"--overwrite", &o->overwrite, "Allow a new value for a key that has one"},
+        {"--list", &o->list, "Print the " + noun_of(map) + "s, and change nothing"}},
+       selection_arguments(o->selection, kByFile | kByLabel | kByField | kByAll | kLocalFlag),
+       change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kResourceVersionFlag | kRecordFlag),
+       output_arguments(o->output)});
   command.run = [o, map](const GlobalOptions& global) { return run_metadata(global, map, *o); };
   command.all_namespaces = true;
   return command;

@@ -59,6 +59,7 @@ SortKey sort_key(const json::Value& field) {
 
 Result<std::string> format_object(const json::Value& object, std::string_view format) {
   if (format == "yaml") return yaml::write(object, true);
+  if (format == "kyaml") return yaml::write_kyaml(object);
   if (format == "json") return pretty_json(object) + "\n";
   if (format.starts_with("jsonpath=")) return eval_jsonpath(format.substr(9), object);
   return make_error(ErrorCode::kInvalidArgument, "there is no output format '" + std::string(format) + "'");

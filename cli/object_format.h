@@ -1,4 +1,4 @@
-// The output formats -o yaml, json, jsonpath= and custom-columns=, and the order of --sort-by. Pure.
+// The output formats -o yaml, kyaml, json, jsonpath= and custom-columns=, and the order of --sort-by. Pure.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace coxswain::cli {
 
-// `format` is yaml, json or jsonpath=TEMPLATE. Fields are sorted by name, as kubectl writes them.
+// `format` is yaml, kyaml, json or jsonpath=TEMPLATE. Fields are sorted by name, as kubectl writes them.
 Result<std::string> format_object(const json::Value& object, std::string_view format);
 
 // Puts several objects into an object of `kind: List`, as kubectl does.

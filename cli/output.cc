@@ -50,7 +50,7 @@ constexpr TemplateFormat kTemplateFormats[] = {
 };
 
 std::string format_names() {
-  std::string names = "json, yaml, name";
+  std::string names = "json, yaml, kyaml, name";
   for (const TemplateFormat& format : kTemplateFormats) names += ", " + std::string(format.name);
   return names;
 }
@@ -81,8 +81,8 @@ Result<Output> Output::make(const OutputOptions& options) {
   const std::string& name = output.format_;
   const auto* format = std::ranges::find(kTemplateFormats, name, &TemplateFormat::name);
   if (format == std::end(kTemplateFormats)) {
-    const bool is_plain = name.empty() || name == "json" || name == "yaml" || name == "name" ||
-                          (name == "wide" && options.has_tables);
+    const bool is_plain = name.empty() || name == "json" || name == "yaml" || name == "kyaml" ||
+                          name == "name" || (name == "wide" && options.has_tables);
     if (!is_plain || equals != std::string::npos) {
       return bad_format("there is no output format \"" + options.format + "\"; choose " +
                         (options.has_tables ? "wide, " : "") + format_names());
@@ -108,7 +108,7 @@ Result<Output> Output::make(const OutputOptions& options) {
 }
 
 void Output::hide_fields(json::Value& object) {
-  if ((format_ != "yaml" && format_ != "json") || options_.show_managed_fields) return;
+  if ((format_ != "yaml" && format_ != "kyaml" && format_ != "json") || options_.show_managed_fields) return;
   if (json::Value* metadata = object.find("metadata")) metadata->erase("managedFields");
   if (format_ != "yaml" || options_.full || !stdout_is_terminal() || !remove_noise(object)) return;
   if (!std::exchange(has_cleaned_, true))

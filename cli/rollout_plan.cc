@@ -4,6 +4,7 @@
 
 #include "cli/apply_patch.h"
 #include "cli/change.h"
+#include "cli/change_cause.h"
 #include "cli/terminal.h"
 #include "libs/api/rules/followed_config.h"
 #include "libs/common/base/strings.h"
@@ -131,10 +132,9 @@ void add_revision(History& history, const Value& workload, Value record) {
   Revision& revision = history[is_set ? revision_number(record) : record.get_int("revision")];
   revision.pod_template = *found;
   revision.pod_template.erase("$patch");
-  constexpr char kCause[] = "kubernetes.io/change-cause";
-  revision.cause = record.get_string_path({"metadata", "annotations", kCause});
+  revision.cause = record.get_string_path({"metadata", "annotations", kChangeCause});
   if (is_set && revision.cause.empty())
-    revision.cause = found->get_string_path({"metadata", "annotations", kCause});
+    revision.cause = found->get_string_path({"metadata", "annotations", kChangeCause});
   revision.record = std::move(record);
 }
 

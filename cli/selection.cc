@@ -279,6 +279,16 @@ int fail_about(client::ApiClient& api, const ObjectReference& object, const api:
   return 1;
 }
 
+void warn_if_namespace_is_missing(client::ApiClient& api, const std::string& ns) {
+  constexpr client::ResourceInfo kNamespaces{"", "v1", "Namespace", "namespaces", false};
+  if (!stderr_is_terminal() || !is_object_name(ns)) return;
+  const auto found = api.get_json(kNamespaces, "", ns);
+  if (found.ok() || !client::is_not_found(found.error())) return;
+  complain("That namespace does not exist.\n");
+  const ServedKind kind{.version = "v1", .kind = "Namespace", .plural = "namespaces", .namespaced = false};
+  suggest_other_object(api, {&kind, "", ns, ""});
+}
+
 void suggest_other_object(client::ApiClient& api, const ObjectReference& object) {
   if (object.name.empty() || !stderr_is_terminal()) return;
   const auto metadata_in = [&](const std::string& ns, const std::string& fields, const char* field) {

@@ -82,6 +82,7 @@ int run_apply(const GlobalOptions& global, ApplyCommandOptions& options) {
   options.removal.force = options.force && options.removal.grace_period == 0;
   const std::unique_ptr<Applier> applier = Applier::open(global, options);
   if (applier == nullptr) return 1;
+  for (Item& item : applier->items) change->record(item.object);
   if (options.what_if) return show_what_if(*applier);
   return options.set.empty() ? apply_each(*applier, *change) : apply_as_set(*applier, *change);
 }
@@ -117,11 +118,11 @@ Command apply_command() {
             {"--force", &o->force, "If an object cannot be changed, delete it and create it again"},
             {"--wait", &o->removal.wait, "Wait until pruned objects are gone"}},
            removal_arguments(o->removal),
-           change_arguments(o->change, kDryRunFlag | kValidateFlag | kSubresourceFlag),
+           change_arguments(o->change, kDryRunFlag | kValidateFlag | kSubresourceFlag | kRecordFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .commands = last_applied_commands(),
-      .kubectl_flags = "--applyset --openapi-patch --record",
+      .kubectl_flags = "--applyset --openapi-patch",
   };
 }
 

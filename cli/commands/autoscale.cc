@@ -88,10 +88,9 @@ Command autoscale_command() {
             {"--memory", &o->memory, "The same for memory: 60% or 200Mi"},
             {"--cpu-percent", &o->cpu_percent, "The older form of --cpu=N%"},
             {"--name", &o->name, "The name of the HorizontalPodAutoscaler (default: that of the object)"}},
-           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag),
+           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag | kRecordFlag),
            output_arguments(o->output)}),
-      .run = [o](const GlobalOptions& global) { return run_autoscale(global, *o); },
-      .kubectl_flags = "--record"};
+      .run = [o](const GlobalOptions& global) { return run_autoscale(global, *o); }};
 }
 
 }  // namespace coxswain::cli

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "cli/colour.h"
+#include "cli/editing.h"
 #include "cli/generate/creation.h"
 #include "cli/generate/generators.h"
 #include "cli/raw_request.h"
@@ -22,12 +23,15 @@ struct CreateOptions {
   ChangeOptions change{.field_manager = "kubectl-create"};
   OutputOptions output;
   std::string raw;
+  bool edits = false;
+  EditOptions edit{.confirm = false, .may_rename = true};
   generate::Inputs inputs;
   std::vector<std::string> audiences;
   std::string duration = "0", bound_kind, bound_name, bound_uid;
 
   bool names_files() const {
-    return selection.has_files() || selection.has_selector() || selection.recursive || !raw.empty();
+    return selection.has_files() || selection.has_selector() || selection.recursive || !raw.empty() ||
+           edits || change.record;
   }
 };
 
@@ -104,14 +108,31 @@ Result<Item> item_to_create(const ObjectSession& session, Manifest manifest) {
   return Item{*reference, std::move(manifest.object), manifest.source};
 }
 
+int edit_and_create(const ObjectSession& session, Change& change, const Manifest& manifest,
+                    const EditOptions& options) {
+  int code = 0;
+  const SaveEdit save = [&](std::size_t, const json::Value&,
+                            const json::Value& after) -> api::ApiResult<void> {
+    Manifest edited = manifest;
+    edited.object = after;
+    const Result<Item> item = item_to_create(session, std::move(edited));
+    if (!item.ok()) return api::bad_request(item.error().message);
+    COX_ASSIGN_OR_RETURN(json::Value created, change.create(*session.api, *item));
+    code = change.report(std::move(created), "created");
+    return {};
+  };
+  return report_edit(edit_until_saved({manifest.object}, save, options, terminal_dialog(options))) | code;
+}
+
 int create_from_files(const GlobalOptions& global, const CreateOptions& o) {
   Result<Change> change = Change::make(o.change, o.output);
   if (!change.ok()) return fail(change.error());
   if (!o.selection.has_files())
     return fail_usage("name a file with -f, or a subcommand: `coxctl create --help` lists them");
   if (!o.raw.empty()) {
-    if (change->dry_run() != DryRun::kNone || o.change.save_config || !o.output.format.empty() ||
-        o.selection.has_selector() || o.selection.recursive || o.selection.files.empty())
+    if (change->dry_run() != DryRun::kNone || o.change.save_config || o.change.record || o.edits ||
+        !o.output.format.empty() || o.selection.has_selector() || o.selection.recursive ||
+        o.selection.files.empty())
       return fail_usage("--raw sends the file as it is: it can only be combined with -f FILE");
     return send_raw_request(global, "POST", o.raw, o.selection.files);
   }
@@ -122,6 +143,10 @@ int create_from_files(const GlobalOptions& global, const CreateOptions& o) {
   if (const Result<void> opened = sources.open(); !opened.ok()) return fail(opened.error());
   int code = 0;
   for (Manifest& manifest : *manifests) {
+    if (o.edits) {
+      code |= edit_and_create(*sources.session(), *change, manifest, o.edit);
+      continue;
+    }
     const Result<Item> item = item_to_create(*sources.session(), std::move(manifest));
     code |= item.ok() ? change->report(change->create(*sources.session()->api, *item), "created")
                       : fail(item.error());
@@ -285,10 +310,13 @@ Command create_command() {
           "Examples:\n  coxctl create -f job.yaml\n  coxctl create deployment web --image=nginx "
           "--dry-run=client -o yaml",
       .arguments = joined({selection_arguments(o->selection, kByFile | kByLabel),
-                           {{"--raw", &o->raw, "Send the file with POST to this path of the server"}},
+                           {{"--raw", &o->raw, "Send the file with POST to this path of the server"},
+                            {"--edit", &o->edits, "Change each object in your editor before it is created"},
+                            {"--windows-line-endings", &o->edit.windows_line_endings,
+                             "With --edit: end the lines of the file with CR LF"}},
+                           change_arguments(o->change, kRecordFlag),
                            common}),
-      .run = [o](const GlobalOptions& global) { return create_from_files(global, *o); },
-      .kubectl_flags = "--edit --record --windows-line-endings"};
+      .run = [o](const GlobalOptions& global) { return create_from_files(global, *o); }};
   for (const generate::Generator& generator : generate::all_generators()) {
     const std::vector<std::string> path = split(generator.command, ' ');
     Command command{

@@ -46,10 +46,9 @@ Command edit_command() {
                             {"--output-patch", &o->output_patch, "Print the patch that was sent"}},
                            edit_arguments(o->edit),
                            change_arguments(o->change, kFieldManagerFlag | kValidateFlag | kSaveConfigFlag |
-                                                           kSubresourceFlag),
+                                                           kSubresourceFlag | kRecordFlag),
                            output_arguments(o->output)}),
-      .run = [o](const GlobalOptions& global) { return run_edit(global, *o); },
-      .kubectl_flags = "--record"};
+      .run = [o](const GlobalOptions& global) { return run_edit(global, *o); }};
 }
 
 }  // namespace coxswain::cli

@@ -51,10 +51,9 @@ Command expose_command() {
              "With ClientIP, a client keeps its pod",
              {.one_of = {"None", "ClientIP"}}}},
            o->overrides.arguments(),
-           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag),
+           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag | kRecordFlag),
            output_arguments(o->output)}),
-      .run = [o](const GlobalOptions& global) { return run_expose(global, *o); },
-      .kubectl_flags = "--record"};
+      .run = [o](const GlobalOptions& global) { return run_expose(global, *o); }};
 }
 
 }  // namespace coxswain::cli

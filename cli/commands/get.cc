@@ -189,9 +189,10 @@ class Getter {
       put(painted_table(text, !options_.output.no_headers));
       printed |= !text.empty();
     }
-    if (!printed && code_ == 0 && !options_.selection.ignore_not_found)
-      complain(in_namespace ? "No resources found in " + selected_.ns + " namespace.\n"
-                            : "No resources found\n");
+    if (printed || code_ != 0 || options_.selection.ignore_not_found) return {};
+    complain(in_namespace ? "No resources found in " + selected_.ns + " namespace.\n"
+                          : "No resources found\n");
+    if (in_namespace) warn_if_namespace_is_missing(*selected_.api, selected_.ns);
     return {};
   }
 

@@ -42,6 +42,7 @@ int run_patch(const GlobalOptions& global, PatchOptions& options) {
     if (!answer.ok() && answer.error().code == 415 && options.type == "strategic")
       answer = own_error(item.kind->kind + " does not support a strategic merge patch: add --type=merge");
     const bool is_same = answer.ok() && *answer == item.object;
+    answer = change->record_after(selected->api.get(), item, std::move(answer));
     code |= change->report(std::move(answer), is_same ? "patched (no change)" : "patched");
   }
   return code;
@@ -66,7 +67,7 @@ Command patch_command() {
              &o->type,
              "The format of the patch",
              {.show_default = true, .one_of = {"strategic", "merge", "json"}}}},
-           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSubresourceFlag),
+           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSubresourceFlag | kRecordFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_patch(global, *o); },
   };

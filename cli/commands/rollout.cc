@@ -2,6 +2,7 @@
 
 #include "cli/apply_patch.h"
 #include "cli/change.h"
+#include "cli/change_cause.h"
 #include "cli/colour.h"
 #include "cli/describe/page.h"
 #include "cli/rollout_plan.h"
@@ -103,8 +104,7 @@ int rollout_history(const Rollout& r) {
     if (wanted == 0 ? is_text : number != wanted) continue;
     if (is_text) {
       if (has_sets && !revision.cause.empty())
-        member_at(revision.pod_template, {"metadata", "annotations"})
-            .set("kubernetes.io/change-cause", revision.cause);
+        member_at(revision.pod_template, {"metadata", "annotations"}).set(kChangeCause, revision.cause);
       say(r.item.label() + " with revision #" + std::to_string(number) + "\n" +
           pod_template_text(revision.pod_template) + "\n");
       continue;

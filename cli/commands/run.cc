@@ -217,10 +217,10 @@ Command run_command() {
            streams::shell_arguments(o->shell),
            removal_arguments(o->removal),
            o->overrides.arguments(),
-           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag),
+           change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag | kRecordFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_pod(global, *o); },
-      .kubectl_flags = "--filename -f --kustomize -k --record --recursive -R"};
+      .kubectl_flags = "--filename -f --kustomize -k --recursive -R"};
 }
 
 }  // namespace coxswain::cli

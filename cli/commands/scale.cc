@@ -53,7 +53,7 @@ Change::Answer scale_one(client::ApiClient& api, Item item, const ScaleOptions& 
   // A custom kind may keep the number in any field.
   if (item.kind->group.empty() || item.kind->group == "apps")
     member_at(item.object, {"spec"}).set("replicas", options.replicas);
-  return std::move(item.object);
+  return change.record_after(&api, item, item.object);
 }
 
 int run_scale(const GlobalOptions& global, const ScaleOptions& options) {
@@ -87,7 +87,7 @@ Command scale_command() {
                              "Scale only if this is the current number of replicas"},
                             {"--timeout", &o->timeout,
                              "Wait this long for the new number of pods: 30s, 5m (default: do not wait)"}},
-                           change_arguments(o->change, kDryRunFlag | kResourceVersionFlag),
+                           change_arguments(o->change, kDryRunFlag | kResourceVersionFlag | kRecordFlag),
                            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_scale(global, *o); },
   };

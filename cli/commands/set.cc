@@ -196,9 +196,9 @@ Command set_command() {
                             .examples = "Example:\n  coxctl set " + name + " " + example,
                             .arguments = joined({own, common}),
                             .run = [o, run](const GlobalOptions& global) { return run(global, *o); },
-                            .kubectl_flags = "--record",
                             .alias = name == "serviceaccount" ? "sa" : ""});
   };
+  const std::vector<Argument> record = change_arguments(o->change, kRecordFlag);
   const Argument containers{"-c,--containers",
                             &o->containers,
                             "The name of the containers; * stands for any text",
@@ -215,10 +215,11 @@ Command set_command() {
        {"--resolve", &o->resolves,
         "With --list: print the values of references, including those of Secrets"}});
   add("image", "Set the images of containers (CONTAINER=IMAGE; * means all)",
-      "deployment/web nginx=nginx:1.27", run_set_image);
+      "deployment/web nginx=nginx:1.27", run_set_image, record);
   add("resources", "Set the requests and limits of containers",
       "deployment/web --requests=cpu=100m --limits=memory=1Gi", run_set_resources,
       {containers,
+       record[0],
        {"--limits", &o->limits, "For example cpu=1,memory=1Gi"},
        {"--requests", &o->requests, "For example cpu=100m,memory=256Mi"}});
   add(
@@ -226,11 +227,13 @@ Command set_command() {
       [](const GlobalOptions& global, SetOptions& options) {
         return set_last_word(global, options, "selector", generate::set_selector);
       },
-      change_arguments(o->change, kResourceVersionFlag));
-  add("serviceaccount", "Set the ServiceAccount of a pod template", "deployment/web builder",
+      change_arguments(o->change, kResourceVersionFlag | kRecordFlag));
+  add(
+      "serviceaccount", "Set the ServiceAccount of a pod template", "deployment/web builder",
       [](const GlobalOptions& global, SetOptions& options) {
         return set_last_word(global, options, "serviceaccount", generate::set_account);
-      });
+      },
+      record);
   add("subject", "Add users, groups or ServiceAccounts to a binding", "rolebinding/editors --user=bob",
       run_set_subject,
       {{"--user", &o->subjects.users, "A user who gets the role", {.one_value = true}},

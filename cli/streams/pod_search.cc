@@ -1,5 +1,6 @@
 #include "cli/streams/pod_search.h"
 
+#include "cli/colour.h"
 #include "cli/log_sources.h"
 #include "cli/objects.h"
 #include "cli/streams/failure.h"
@@ -20,6 +21,21 @@ Outcome<NamedObject> get_at(const Session& session, const client::ResourceInfo& 
   NamedObject out{{}, kind.path(ns, name), ns.empty() ? session.ns : ns};
   COX_ASSIGN_OR_RETURN(out.value, or_error(session.api->get_json(kind, ns, name)));
   return out;
+}
+
+// `logs web` often means `logs deployment/web`.
+Outcome<NamedObject> get_pod_or_suggest_workload(const Session& session, const std::string& name) {
+  constexpr client::ResourceInfo kWorkloads[] = {{"apps", "v1", "Deployment", "deployments"},
+                                                 {"apps", "v1", "StatefulSet", "statefulsets"},
+                                                 {"apps", "v1", "DaemonSet", "daemonsets"},
+                                                 {"batch", "v1", "Job", "jobs"}};
+  Outcome<NamedObject> pod = get_at(session, client::kPods, session.ns, name);
+  if (pod.ok() || pod.error().code != ErrorCode::kNotFound || !stderr_is_terminal()) return pod;
+  const auto* meant = std::ranges::find_if(
+      kWorkloads, [&](const auto& kind) { return session.api->get_json(kind, session.ns, name).ok(); });
+  if (meant == std::end(kWorkloads)) return pod;
+  return Error{ErrorCode::kNotFound,
+               "there is no pod \"" + name + "\". Did you mean " + to_lower(meant->kind) + "/" + name + "?"};
 }
 
 // Applies the events of one watch to `pods`. Returns false if `look` has had enough.
@@ -52,7 +68,8 @@ bool NamedObject::is(std::string_view core_kind) const {
 
 Outcome<NamedObject> get_named(const Session& session, const std::string& name) {
   const std::size_t slash = name.find('/');
-  const std::string type = slash == std::string::npos ? "pod" : name.substr(0, slash);
+  if (slash == std::string::npos) return get_pod_or_suggest_workload(session, name);
+  const std::string type = name.substr(0, slash);
   if (type == "pod" || type == "pods" || type == "po")  // saves the discovery
     return get_at(session, client::kPods, session.ns, name.substr(slash + 1));
   COX_ASSIGN_OR_RETURN(const Discovery discovery, or_error(Discovery::load(*session.api)));

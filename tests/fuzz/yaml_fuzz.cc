@@ -13,9 +13,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const json::Value& document : *documents) {
     // Invalid UTF-8 is refused on the way to JSON; skip it here as the API server does.
     if (!json::parse(json::write(document)).ok()) continue;
-    const auto again = yaml::parse(yaml::write(document));
-    COX_CHECK(again.ok());
-    COX_CHECK(*again == document);
+    for (const std::string& written : {yaml::write(document), yaml::write_kyaml(document)}) {
+      const auto again = yaml::parse(written);
+      COX_CHECK(again.ok());
+      COX_CHECK(*again == document);
+    }
   }
   return 0;
 }

@@ -151,6 +151,13 @@ def test_apply_after_another_tool_changes_nothing(s):
     check("unchanged" in again, again)
 
 
+def test_create_opens_the_editor_again_after_a_refusal(s):
+    editor = "sed -i -e s/name:.Bad/name:\\ good/ -e s/name:.first/name:\\ Bad/"
+    done = run(s, "create", "--edit", "-f", "-", stdin=config_map("first", a="1"), environment={"KUBE_EDITOR": editor})
+    equal((done.returncode, done.stdout), (0, "configmap/good created\n"), done.stderr)
+    check('"Bad" is invalid' in done.stderr, f"the refusal is shown: {done.stderr}")
+
+
 def test_dry_runs(s):
     for how, said in (("client", "(dry run)"), ("server", "(server dry run)")):
         check(said in coxctl(s, "apply", f"--dry-run={how}", "-f", "-", stdin=config_map("m", a=1)), how)

@@ -47,6 +47,10 @@ def test_a_terminal_gets_colours_clean_yaml_and_suggestions(s):
           [False, True, True], "the uid on a terminal, with --full, and in a pipe")
     check('Did you mean "settings"?' in on_terminal(s, "get", "cm", "setings"), "a similar name")
     check("add -n default" in on_terminal(s, "label", "cm", "settings", "a=b", "-n", "kube-public"), "another namespace")
+    check('does not exist.\r\nDid you mean "default"?' in on_terminal(s, "get", "pods", "-n", "defualt"), "a mistyped namespace")
+    check("does not exist" not in on_terminal(s, "get", "pods") + finish(start(s, "get", "pods", "-n", "defualt")), "an empty namespace, and a pipe")
+    finish(start(s, "create", "deployment", "web", "--image=i"))
+    check("Did you mean deployment/web?" in on_terminal(s, "logs", "web"), "a workload instead of a pod")
     for verb in ("history", "undo"):
         check('Did you mean "settings"?' in on_terminal(s, verb, "cm/setings"), f"{verb}: a similar name")
         check("add -n default" in on_terminal(s, verb, "cm/settings", "-n", "kube-public"), f"{verb}: another namespace")

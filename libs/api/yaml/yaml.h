@@ -34,6 +34,10 @@ Result<std::vector<json::Value>> parse_manifests(std::string_view text, const Pa
 // broken at a space after column `width` (0: never). Keys in the order of the value, or sorted.
 std::string write(const json::Value& value, bool sort_keys = false, std::size_t width = 80);
 
+// As `kubectl -o kyaml` writes it: a document with braces and brackets, in which all strings are quoted. Keys
+// are sorted by their bytes.
+std::string write_kyaml(const json::Value& value);
+
 // Returns the value of an unquoted scalar. Shared by the parser and by the writer's quoting.
 json::Value resolve_scalar(std::string_view text);
 // Resolves a scalar that has a tag. `tag` is in its long form: "tag:yaml.org,2002:int", "!mine".

@@ -393,3 +393,41 @@ TEST_CASE("alias expansion is limited to a few times the input size") {
         R"({"k":"name","base":{"image":"i","env":[{"name":"A"}]},"l":[{"image":"j","env":[{"name":"A"}]},)"
         R"({"env":[{"name":"A"}],"x":1,"image":"i"}],"name":1})");
 }
+
+TEST_CASE("KYAML has the layout of kubectl") {
+  const json::Value value = *json::parse(
+      R"({"l":[1,"a",{}],"b":[{"x":null},{"t":[[true]]}],"e":[],"a.io/b":"1\n  2\n\n3","8":"\"\u001f","-a":1.5})");
+  CHECK(yaml::write_kyaml(value) == R"(---
+{
+  "-a": 1.5,
+  "8": "\"\x1f",
+  a.io/b: "\
+     1\n\
+    \  2\n\
+     \n\
+     3\
+    ",
+  b: [{
+    x: null,
+  }, {
+    "t": [[
+      true,
+    ]],
+  }],
+  e: [],
+  l: [
+    1,
+    "a",
+    {},
+  ],
+}
+)");
+}
+
+TEST_CASE("KYAML reads back as the same value") {
+  const std::string text =
+      GENERATE(as<std::string>(), "", "<<", "No", "1_0", "2024-01-02", "\n", " a \n\tb\t\n ", "a\n\r\n\\",
+               "a\n\u00a0\u2028\ufeff\u00e4", std::string(2'000, 'k'));
+  const json::Value value = json::Value::object({{text, json::Value::array({text})}});
+  CHECK(yaml::parse(yaml::write_kyaml(value)).value() == value);
+}

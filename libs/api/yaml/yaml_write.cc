@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
-#include <cstdio>
 
+#include "libs/api/yaml/quoting.h"
 #include "libs/api/yaml/yaml.h"
 
 namespace coxswain::yaml {
@@ -17,52 +17,6 @@ constexpr std::size_t kFreeSpaces = 1024 * 1024;
 constexpr std::size_t kSpacesPerByte = 2;
 
 enum class Style { kPlain, kSingleQuoted, kDoubleQuoted, kLiteral };
-
-struct Character {
-  std::uint32_t code = 0;
-  std::size_t bytes = 1;
-};
-
-// The text is valid UTF-8, because external input is validated before it enters a json::Value.
-Character character_at(std::string_view text, std::size_t at) {
-  const auto first = static_cast<unsigned char>(text[at]);
-  const std::size_t bytes = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  if (bytes == 1 || at + bytes > text.size()) return {first, 1};
-  std::uint32_t code = first & (0xffu >> (bytes + 1));
-  for (std::size_t i = 1; i < bytes; ++i)
-    code = (code << 6) | (static_cast<unsigned char>(text[at + i]) & 0x3fu);
-  return {code, bytes};
-}
-
-// Whether a character may be written without an escape. Line separators are left out: they would begin a
-// line.
-bool is_printable(std::uint32_t code) {
-  return code == '\n' || (code >= 0x20 && code < 0x7f) ||
-         (code >= 0xa0 && code < 0xfffe && code != 0xfeff && code != 0x2028 && code != 0x2029);
-}
-
-// YAML 1.1 parsers read digits separated by colons as a base-60 number: 12:30 is 750.
-bool is_base_60(std::string_view text) {
-  const auto digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (!text.empty() && (text[0] == '+' || text[0] == '-')) text.remove_prefix(1);
-  if (text.empty() || !digit(text[0]) || !text.contains(':')) return false;
-  std::size_t i = 0;
-  while (i < text.size() && (digit(text[i]) || text[i] == '_')) ++i;
-  while (i < text.size() && text[i] == ':') {
-    std::size_t digits = 0;
-    for (++i; i < text.size() && digit(text[i]) && digits < 2; ++i) ++digits;
-    if (digits == 0 || (digits == 2 && text[i - 2] > '5')) return false;
-  }
-  if (i < text.size() && text[i] == '.') {
-    for (++i; i < text.size() && (digit(text[i]) || text[i] == '_');) ++i;
-  }
-  return i == text.size();
-}
-
-bool reads_as_string(std::string_view text) {
-  return resolve_scalar(text).is_string() && !is_timestamp(text) && !is_infinite_or_nan(text) &&
-         text != "<<" && !is_base_60(text);
-}
 
 // Whether the text has a YAML indicator character at a position where it has a meaning.
 bool has_indicator(std::string_view text) {
@@ -356,19 +310,8 @@ class Writer {
   }
 
   void write_escaped(std::uint32_t code) {
-    static constexpr std::pair<std::uint32_t, char> kShort[] = {
-        {0, '0'},     {7, 'a'},    {8, 'b'},    {9, 't'},      {10, 'n'},
-        {11, 'v'},    {12, 'f'},   {13, 'r'},   {0x1b, 'e'},   {'"', '"'},
-        {'\\', '\\'}, {0x85, 'N'}, {0xa0, '_'}, {0x2028, 'L'}, {0x2029, 'P'}};
-    char text[12];
-    for (const auto& [known, letter] : kShort) {
-      if (known != code) continue;
-      put('\\');
-      put(letter);
-      return;
-    }
-    const char* format = code <= 0xff ? "\\x%02X" : code <= 0xffff ? "\\u%04X" : "\\U%08X";
-    column_ += static_cast<std::size_t>(std::snprintf(text, sizeof text, format, code));
+    const std::string text = escaped(code);
+    column_ += text.size();
     out_ += text;
   }
 
