@@ -193,6 +193,35 @@ def test_concurrent_writes_share_the_reserved_node_ports_of_their_namespace(s):
     check("this namespace has 32" in refused(s, [service("held", 32700), create(MAPS, "last")], 422, 0), "the reason")
 
 
+def test_a_slow_transaction_does_not_backdate_its_objects(s):
+    s.call("POST", CORE + "/serviceaccounts", {"metadata": {"name": "default"}})
+    created(s, CORE + "/pods", {"metadata": {"name": "p"}, "spec": {"nodeName": "n", "containers": [{"name": "c", "image": "i"}]}})
+    s.put_map("old", {})
+    paths = [MAPS + "/new", CORE + "/pods/p", MAPS + "/old"]
+    born = s.call("GET", paths[2]).json()["metadata"]["creationTimestamp"]
+    intercept(s, "last", lambda _: time.sleep(2))
+    began = time.time()
+    answer = commit(s, [create(MAPS, "new"), {"method": "DELETE", "path": paths[1]}, change(paths[2], data={"a": "b"}), create(MAPS, "last")])
+    stored = [s.call("GET", path).json() for path in paths]
+    equal([one["object"] for one in answer["results"][:3]], stored, "the answers")
+    for metadata, field, least in ((stored[0]["metadata"], "creationTimestamp", 2), (stored[1]["metadata"], "deletionTimestamp", 32)):
+        check(metadata[field] >= time.strftime("%FT%TZ", time.gmtime(began + least)), f"{field} is that of the commit: {metadata}")
+    equal(stored[2]["metadata"]["creationTimestamp"], born, "the age of an updated object")
+
+
+def test_commits_that_lose_are_paced(s):
+    eve = user(s, "eve", EDITS_MAPS)
+    for name in "abcde":
+        s.put_map(name, {"a": "x" * 1_000_000})
+    s.put_map("hot", {})
+    count = itertools.count()
+    intercept(s, "last", lambda _: patch(s, MAPS + "/hot", {"data": {"a": str(next(count))}}))
+    began = time.monotonic()
+    commit(s, [change(MAPS + "/hot"), *({"method": "DELETE", "path": f"{MAPS}/{name}"} for name in "abcde"), create(MAPS, "last")], 429, context=eve)
+    equal(next(count), 5, "the number of attempts")
+    check(time.monotonic() - began > 1.8, "25 MB take two seconds more than the burst of 16 MiB")
+
+
 def test_a_user_has_few_open_transactions(s):
     eve, release = user(s, "eve", EDITS_MAPS), threading.Event()
     intercept(s, "slow", lambda _: release.wait(20))

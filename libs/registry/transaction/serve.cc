@@ -19,6 +19,7 @@
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/transaction/commit_time.h"
 #include "libs/registry/transaction/premises.h"
 #include "libs/registry/transaction/requests.h"
 #include "libs/registry/transaction/staged_exchange.h"
@@ -93,6 +94,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     staged_ = std::make_shared<StagedStore>(call_->core.store);
     premises_ = std::make_shared<Premises>(call_->core.store, call_->core.roles);
     kept_bytes_ = 0;
+    has_paid_ = false;
     go_on();
   }
 
@@ -108,7 +110,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   void go_on() {
     if (call_->exchange->closed()) return;
     if (time_left_ms(*call_).value_or(1) <= 0) return fail(deadline_exceeded());
-    if (finished_.size() == requests_.size()) return check_and_commit();
+    if (finished_.size() == requests_.size()) return has_paid_ ? check_and_commit() : pay();
     call_->exchange->post(0, [self = shared_from_this()] { self->start_request(); });
   }
 
@@ -153,6 +155,17 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     go_on();
   }
 
+  // A commit goes into the log of the store even if it loses. Its deletions and small objects were free so
+  // far.
+  void pay() {
+    has_paid_ = true;
+    const api::ApiResult<WritePause> pause = charge_stored_bytes(*call_, staged_->bytes());
+    if (!pause.ok()) return fail(pause.error());
+    if (pause->ms == 0) return check_and_commit();
+    call_->exchange->post(pause->ms,
+                          [self = shared_from_this()] { self->on_worker([self] { self->go_on(); }); });
+  }
+
   // The sender can delay its requests, and also this task. So all checks and the commit are in one task.
   void check_and_commit() {
     for (std::size_t index = 0; index < finished_.size(); ++index)
@@ -190,6 +203,14 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   void commit() {
     store::Txn sequence = staged_->sequence();
     if (sequence.ops.empty()) return succeed({});
+    const std::int64_t now_unix_ms = call_->core.clock.unix_ms();
+    for (store::Op& op : sequence.ops) {
+      if (op.type != store::Op::Type::kPut) continue;
+      const Result<store::EntryPtr> stored = call_->core.store.get(op.key);
+      if (!stored.ok() && stored.error().code != ErrorCode::kNotFound)
+        return fail(status_of_store_error(stored.error()));
+      set_commit_time(op.value, stored.ok() ? (*stored)->value : std::string_view(), now_unix_ms);
+    }
     is_outcome_known_ = false;
     call_->core.store.txn(std::move(sequence), [self = shared_from_this()](Result<store::TxnResult> result) {
       // This runs even if the client has gone, so that the history and the audit log learn of the writes.
@@ -220,8 +241,10 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     std::string text = R"({"results":[)";
     for (Finished& one : finished_) {
       std::string object = text_of(one.response);
-      if (one.written && entries[one.written->op] != nullptr)
-        replace_revision(object, one.written->revision, entries[one.written->op]->mod_revision);
+      if (const store::EntryPtr entry = one.written ? entries[one.written->op] : nullptr) {
+        replace_revision(object, one.written->revision, entry->mod_revision);
+        copy_timestamps(entry->value, object);
+      }
       text.append(R"({"code":)").append(std::to_string(one.response.status));
       text.append(R"(,"object":)").append(trim(object)).append("},");
       one.response.body = {http::Chunk::of(std::move(object))};
@@ -280,6 +303,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   std::shared_ptr<Premises> premises_;
   std::vector<Finished> finished_;
   std::size_t kept_bytes_ = 0;
+  bool has_paid_ = false;
 };
 
 }  // namespace
