@@ -4,6 +4,7 @@
 
 #include "cli/apply_patch.h"
 #include "cli/change_cause.h"
+#include "cli/terminal.h"
 #include "libs/api/patch/difference.h"
 #include "libs/api/patch/patch.h"
 #include "libs/common/base/strings.h"
@@ -115,20 +116,20 @@ json::Value Change::to_send(const Item& item) const {
 
 void Change::record(json::Value& object) const {
   if (!options_.record) return;
-  std::string cause = change_cause(own_arguments(), object.get_string("kind") == "Secret");
-  member_at(object, {"metadata", "annotations"}).set(kChangeCause, std::move(cause));
+  member_at(object, {"metadata", "annotations"}).set(kChangeCause, own_change_cause());
 }
 
 Change::Answer Change::record_after(client::ApiClient* api, const Item& item, Answer changed) const {
-  if (!options_.record || !changed.ok()) return changed;
-  if (api == nullptr || dry_run_ != DryRun::kNone) {
-    record(*changed);
-    return changed;
-  }
-  json::Value body = json::Value::object({{"kind", item.kind->kind}});
+  if (!options_.record || !changed.ok() || api == nullptr || dry_run_ != DryRun::kNone) return changed;
+  json::Value body;
   record(body);
-  return WriteRequest{"PATCH", item.path() + query(), std::move(body), "application/merge-patch+json"}.send(
-      *api);
+  Answer recorded =
+      WriteRequest{"PATCH", item.path() + query(), std::move(body), "application/merge-patch+json"}.send(
+          *api);
+  if (!recorded.ok())
+    complain("Warning: the change was made, but not recorded: " + printable_line(recorded.error().message) +
+             "\n");
+  return recorded.ok() && options_.subresource.empty() ? recorded : changed;
 }
 
 Change::Answer Change::create(client::ApiClient& api, const Item& item) const {
@@ -185,9 +186,9 @@ int Change::edit(client::ApiClient* api, Item item, const Edit& edit) {
   for (int tries = 1;; ++tries) {
     if (!item.object.is_object()) return fail(own_error("the server has not sent " + item.label()));
     Item edited = item;
+    record(edited.object);  // first, so that `annotate` can set a cause of its own
     const Result<std::string> operation = edit(edited);
     if (!operation.ok()) return fail(operation.error());
-    record(edited.object);
     json::Value body = api::merge_patch_between(item.object, edited.object);
     std::string version = options_.resource_version;
     if (body.as_object().empty() && version.empty()) return report(std::move(item.object), *operation);

@@ -78,7 +78,7 @@ class Change {
                const json::Value& body) const;
 
   // These do nothing without --record. record() annotates `object`. record_after() is for a change that
-  // cannot carry the annotation, and sends a patch of its own.
+  // cannot carry the annotation, and sends a patch of its own. It only warns if that patch fails.
   void record(json::Value& object) const;
   Answer record_after(client::ApiClient* api, const Item& item, Answer changed) const;
 

@@ -4,15 +4,18 @@
 #include <string>
 #include <vector>
 
+#include "cli/global_options.h"
+
 namespace coxswain::cli {
 
 inline constexpr char kChangeCause[] = "kubernetes.io/change-cause";
 
-// `words` are the arguments of coxctl. Credentials are replaced, because all readers of the object see the
-// text. For a Secret, the text ends before the first flag, because a patch may contain its values. Pure.
-std::string change_cause(const std::vector<std::string>& words, bool is_for_secret);
+// `words` are the arguments of coxctl. `command`, such as "coxctl scale", and `global` are parsed from them.
+// All readers of the object see the text, so it has no credentials and no patch. Pure.
+std::string make_change_cause(const std::string& command, const std::vector<std::string>& words,
+                              const GlobalOptions& global);
 
-// The arguments of this process. main() sets them before it runs a command.
-std::vector<std::string>& own_arguments();
+// That of this process. main() sets it before it runs the command.
+std::string& own_change_cause();
 
 }  // namespace coxswain::cli

@@ -7,15 +7,16 @@
 namespace coxswain::cli {
 namespace {
 
-TEST_CASE("a recorded command has no credentials and no values of a Secret") {
-  const auto [command, is_for_secret, wanted] = GENERATE(table<const char*, bool, const char*>({
-      {"set image deploy/web a=b --record", false, "set image deploy/web a=b --record"},
-      {"--token abc scale --password=x -n a", false, "--token=CLASSIFIED scale --password=CLASSIFIED -n a"},
-      {"label -shttps://u:p@h a -s u:p b", false, "label -s=CLASSIFIED a -s=CLASSIFIED b"},
-      {"apply --server-side --token", false, "apply --server-side --token=CLASSIFIED"},
-      {"patch secret db -p {stringData:{a:b}}", true, "patch secret db"},
+TEST_CASE("a recorded command has no credentials") {
+  const auto [typed, wanted] = GENERATE(table<const char*, const char*>({
+      {"run a --record -- sh -s b", "run a --record -- sh -s b"},
+      {"--token abc scale --password=x -n a", "--token CLASSIFIED scale --password=CLASSIFIED -n a"},
+      {"label -shttps://u:p@h a b=x", "label -shttps://CLASSIFIED@h a b=x"},
+      {"apply -f http://h/a?token=t", "apply -f http://h/a?CLASSIFIED"},
+      {"apply --what-if --record", "apply --record"},
   }));
-  CHECK(change_cause(split(command, ' '), is_for_secret) == std::string("coxctl ") + wanted);
+  const GlobalOptions global{.token = "abc", .password = "x"};
+  CHECK(make_change_cause("", split(typed, ' '), global) == std::string("coxctl ") + wanted);
 }
 
 }  // namespace

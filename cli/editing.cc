@@ -64,14 +64,14 @@ std::string name_in_edit(const json::Value& object) {
 // Returns the edited version of each object. One that was removed from the text stays as it is. Returns none
 // if the text is empty.
 Result<std::vector<json::Value>> read_edited(const std::string& text, const std::vector<json::Value>& objects,
-                                             bool may_rename) {
+                                             bool is_new_object) {
   std::vector<std::string> duplicates;
   COX_ASSIGN_OR_RETURN(const std::vector<json::Value> documents,
                        yaml::parse_manifests(text, {.duplicate_keys = &duplicates}));
   if (!duplicates.empty())
     return make_error(ErrorCode::kInvalidArgument, duplicates[0] + " is written twice: remove one of them");
   if (documents.empty()) return documents;
-  if (may_rename) {
+  if (is_new_object) {
     if (documents.size() == 1 && documents[0].is_object()) return documents;
     return make_error(ErrorCode::kInvalidArgument, "the file must have exactly one object");
   }
@@ -90,9 +90,11 @@ Result<std::vector<json::Value>> read_edited(const std::string& text, const std:
   return edited;
 }
 
-std::string text_to_edit(const std::vector<json::Value>& objects, bool as_json) {
+std::string text_to_edit(const std::vector<json::Value>& objects, std::string_view format) {
   const json::Value document = objects.size() == 1 ? objects[0] : list_of(objects);
-  return as_json ? std::string(trim(pretty_json(document))) + "\n" : yaml::write(document, true);
+  return format == "json"    ? std::string(trim(pretty_json(document))) + "\n"
+         : format == "kyaml" ? yaml::write_kyaml(document)
+                             : yaml::write(document, true);
 }
 
 // Returns the errors that the user can correct. `objects` takes the versions that were saved.
@@ -105,7 +107,7 @@ api::ApiResult<std::string> save_edited(std::vector<json::Value>& objects,
     const api::ApiResult<void> saved = save(i, objects[i], edited[i]);
     if (saved.ok())
       objects[i] = edited[i];
-    else if (saved.error().code == 422 || saved.error().code == 400)
+    else if (saved.error().code == 422 || saved.error().code == 400 || saved.error().reason == "BadRequest")
       errors += error_text(saved.error());
     else
       return saved.error();
@@ -211,11 +213,12 @@ EditOutcome edit_until_saved(std::vector<json::Value> objects, const SaveEdit& s
   if (objects.empty()) return {true, "edit cancelled, no objects found"};
   const auto folder = PrivateFolder::make("coxctl-edit");
   if (!folder.ok()) return {true, folder.error().message};
-  const std::string path = (*folder)->path() + (options.as_json ? "/edit.json" : "/edit.yaml");
+  const bool as_json = options.format == "json";
+  const std::string path = (*folder)->path() + (as_json ? "/edit.json" : "/edit.yaml");
   const auto for_file = [&](const std::string& text) {
     return options.windows_line_endings ? with_crlf(text) : text;
   };
-  const std::string original = for_file(text_to_edit(objects, options.as_json));
+  const std::string original = for_file(text_to_edit(objects, options.format));
   std::string text = original, errors;
   bool has_tried = false;
   const auto give_up = [&](std::string message) {
@@ -224,8 +227,7 @@ EditOutcome edit_until_saved(std::vector<json::Value> objects, const SaveEdit& s
     return EditOutcome{true, std::move(message), path};
   };
   for (;;) {
-    const std::string header =
-        (options.as_json ? "" : kEditHeader) + (errors.empty() ? "" : as_comment(errors));
+    const std::string header = (as_json ? "" : kEditHeader) + (errors.empty() ? "" : as_comment(errors));
     const auto written = write_file_atomic(path, for_file(header) + text, 0600, Durability::kRemade);
     if (!written.ok()) return give_up(written.error().message);
     const Result<void> closed = dialog.open(path);
@@ -234,7 +236,7 @@ EditOutcome edit_until_saved(std::vector<json::Value> objects, const SaveEdit& s
     const std::string previous = std::exchange(text, without_header(*content, header));
     if (!closed.ok()) return give_up(closed.error().message);
     if (!errors.empty() && text == previous) return give_up("Edit cancelled, no valid changes were saved.");
-    const Result<std::vector<json::Value>> edited = read_edited(text, objects, options.may_rename);
+    const Result<std::vector<json::Value>> edited = read_edited(text, objects, options.is_new_object);
     if (!edited.ok()) {
       errors = "error: " + edited.error().message + " (lines are counted from the end of this comment)\n";
     } else if (edited->empty()) {
@@ -243,8 +245,8 @@ EditOutcome edit_until_saved(std::vector<json::Value> objects, const SaveEdit& s
       return {false, "Edit cancelled, no changes made."};
     } else {
       const EditChoice choice =
-          dialog.confirm ? dialog.confirm(unified_diff(text_to_edit(objects, false),
-                                                       text_to_edit(*edited, false), "server", path))
+          dialog.confirm ? dialog.confirm(unified_diff(text_to_edit(objects, "yaml"),
+                                                       text_to_edit(*edited, "yaml"), "server", path))
                          : EditChoice::kSave;
       errors.clear();
       if (choice == EditChoice::kCancel) return give_up("Edit cancelled, your changes were not saved.");

@@ -14,10 +14,10 @@
 namespace coxswain::cli {
 
 struct EditOptions {
-  bool as_json = false;
+  std::string format;  // json, kyaml, or anything else for YAML
   bool windows_line_endings = false;
-  bool confirm = true;      // for terminal_dialog()
-  bool may_rename = false;  // for a single object that does not exist yet
+  bool confirm = true;         // for terminal_dialog()
+  bool is_new_object = false;  // there is one object, and its kind and name may change
   // For edit_items():
   bool decode = false;  // the values of Secrets are edited as text
   bool save_config = false;

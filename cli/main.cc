@@ -54,12 +54,12 @@ int run_command(const Command& command, const flags::Parsed& parsed, const Globa
 int run_program(const std::vector<std::string>& words) {
   const Command program = whole_program();
   if (const int code = become_plugin(program, words); code != 0) return code;
-  own_arguments() = words;
   GlobalOptions global;
   const flags::Syntax syntax = program_syntax(program, global, words);
   const flags::Parsed parsed = parse(syntax, words);
   std::vector<std::string> names;
   const Command& command = chosen_command(program, parsed, names);
+  own_change_cause() = make_change_cause(parsed.command(), words, global);
   ui::take_secrets_from_parent(global);
   using Outcome = flags::Parsed::Outcome;
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);

@@ -279,14 +279,15 @@ int fail_about(client::ApiClient& api, const ObjectReference& object, const api:
   return 1;
 }
 
-void warn_if_namespace_is_missing(client::ApiClient& api, const std::string& ns) {
+bool warn_if_namespace_is_missing(client::ApiClient& api, const std::string& ns) {
   constexpr client::ResourceInfo kNamespaces{"", "v1", "Namespace", "namespaces", false};
-  if (!stderr_is_terminal() || !is_object_name(ns)) return;
+  if (!stderr_is_terminal() || !is_object_name(ns)) return false;
   const auto found = api.get_json(kNamespaces, "", ns);
-  if (found.ok() || !client::is_not_found(found.error())) return;
-  complain("That namespace does not exist.\n");
+  if (found.ok() || !client::is_not_found(found.error())) return false;
+  complain("The namespace " + ns + " does not exist.\n");
   const ServedKind kind{.version = "v1", .kind = "Namespace", .plural = "namespaces", .namespaced = false};
   suggest_other_object(api, {&kind, "", ns, ""});
+  return true;
 }
 
 void suggest_other_object(client::ApiClient& api, const ObjectReference& object) {
@@ -302,6 +303,7 @@ void suggest_other_object(client::ApiClient& api, const ObjectReference& object)
   if (object.kind->namespaced) {
     std::vector<std::string> namespaces = metadata_in("", "metadata.name=" + object.name, "namespace");
     if (std::ranges::count(namespaces, object.ns) > 0) return;
+    if (namespaces.empty() && warn_if_namespace_is_missing(api, object.ns)) return;
     if (!namespaces.empty()) {
       namespaces.resize(std::min<std::size_t>(namespaces.size(), 3));
       complain("It exists in another namespace: add -n " + join(namespaces, " or -n ") + "\n");

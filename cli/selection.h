@@ -100,7 +100,7 @@ std::vector<Item> listed_items(const ServedKind& kind, json::Value chunk);
 int fail_about(client::ApiClient& api, const ObjectReference& object, const api::Status& status);
 // Only the second part of fail_about().
 void suggest_other_object(client::ApiClient& api, const ObjectReference& object);
-// On a terminal, says that the namespace does not exist, and names a similar one.
-void warn_if_namespace_is_missing(client::ApiClient& api, const std::string& ns);
+// On a terminal, says that the namespace does not exist, and names a similar one. Returns whether it has.
+bool warn_if_namespace_is_missing(client::ApiClient& api, const std::string& ns);
 
 }  // namespace coxswain::cli

@@ -83,7 +83,7 @@ int edit_last_applied(const GlobalOptions& global, LastAppliedOptions& options) 
     change->report(after, before == after ? "skipped" : "edited");
     return {};
   };
-  options.edit.as_json = options.output.format == "json";
+  options.edit.format = options.output.format;
   return report_edit(edit_until_saved(std::move(objects), save, options.edit, terminal_dialog(options.edit)));
 }
 

@@ -47,7 +47,7 @@ json::Value resource_list_of(const std::vector<const ServedKind*>& kinds) {
 }
 
 std::string resources_text(const std::vector<const ServedKind*>& kinds, const ApiResourcesOptions& options) {
-  if (options.output == "json" || options.output == "yaml")
+  if (options.output == "json" || options.output == "yaml" || options.output == "kyaml")
     return *format_object(resource_list_of(kinds), options.output);
   const bool with_header = !options.no_headers && options.output != "name";
   std::vector<std::vector<std::string>> rows;
@@ -106,7 +106,10 @@ Command api_resources_command() {
             &o->sort_by,
             "Order by this column (default: by group)",
             {.one_of = {"name", "kind"}}},
-           {"-o,--output", &o->output, "Output format", {.one_of = {"wide", "name", "json", "yaml"}}},
+           {"-o,--output",
+            &o->output,
+            "Output format",
+            {.one_of = {"wide", "name", "json", "yaml", "kyaml"}}},
            {"--no-headers", &o->no_headers, "Print no header line"},
            {"--cached", &o->cached, "Allow an old list, as kubectl does; coxctl always has the newest one"},
            colour_argument()},

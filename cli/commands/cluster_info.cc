@@ -222,7 +222,7 @@ Command cluster_info_command() {
                     {"-o,--output",
                      &o->format,
                      "The format of the objects",
-                     {.show_default = true, .one_of = {"json", "yaml"}}}},
+                     {.show_default = true, .one_of = {"json", "yaml", "kyaml"}}}},
                .run = [o](const GlobalOptions& global) { return run_dump(global, *o); },
                .all_namespaces = true,
                .kubectl_flags =

@@ -118,7 +118,7 @@ Outcome<int> run_copy(const GlobalOptions& global, const CopyOptions& options) {
   const CopyPlace& in_pod = from.pod.empty() ? to : from;
   COX_ASSIGN_OR_RETURN(Session session, connect(global));
   if (!in_pod.ns.empty()) session.ns = in_pod.ns;
-  COX_ASSIGN_OR_RETURN(const NamedObject pod, get_named(session, in_pod.pod));
+  COX_ASSIGN_OR_RETURN(const NamedObject pod, get_named(session, "pod/" + in_pod.pod));
   COX_ASSIGN_OR_RETURN(const RemoteCommand remote,
                        command_in(pod.value, {.container = options.container}, "exec into"));
   return from.pod.empty() ? upload(session, remote, from.path, to.path, options.no_preserve)

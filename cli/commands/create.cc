@@ -23,15 +23,13 @@ struct CreateOptions {
   ChangeOptions change{.field_manager = "kubectl-create"};
   OutputOptions output;
   std::string raw;
-  bool edits = false;
-  EditOptions edit{.confirm = false, .may_rename = true};
+  bool edits = false, windows_line_endings = false;
   generate::Inputs inputs;
   std::vector<std::string> audiences;
   std::string duration = "0", bound_kind, bound_name, bound_uid;
 
   bool names_files() const {
-    return selection.has_files() || selection.has_selector() || selection.recursive || !raw.empty() ||
-           edits || change.record;
+    return selection.has_files() || selection.has_selector() || selection.recursive || !raw.empty();
   }
 };
 
@@ -109,14 +107,22 @@ Result<Item> item_to_create(const ObjectSession& session, Manifest manifest) {
 }
 
 int edit_and_create(const ObjectSession& session, Change& change, const Manifest& manifest,
-                    const EditOptions& options) {
+                    const CreateOptions& o) {
+  const EditOptions options{.format = o.output.format,
+                            .windows_line_endings = o.windows_line_endings,
+                            .confirm = false,
+                            .is_new_object = true};
   int code = 0;
   const SaveEdit save = [&](std::size_t, const json::Value&,
                             const json::Value& after) -> api::ApiResult<void> {
     Manifest edited = manifest;
     edited.object = after;
     const Result<Item> item = item_to_create(session, std::move(edited));
-    if (!item.ok()) return api::bad_request(item.error().message);
+    if (!item.ok()) {
+      api::Status mistake = own_error(item.error().message);
+      mistake.reason = "BadRequest";  // the editor opens again
+      return mistake;
+    }
     COX_ASSIGN_OR_RETURN(json::Value created, change.create(*session.api, *item));
     code = change.report(std::move(created), "created");
     return {};
@@ -144,7 +150,7 @@ int create_from_files(const GlobalOptions& global, const CreateOptions& o) {
   int code = 0;
   for (Manifest& manifest : *manifests) {
     if (o.edits) {
-      code |= edit_and_create(*sources.session(), *change, manifest, o.edit);
+      code |= edit_and_create(*sources.session(), *change, manifest, o);
       continue;
     }
     const Result<Item> item = item_to_create(*sources.session(), std::move(manifest));
@@ -161,6 +167,7 @@ int fail_to_create(std::string_view what, const api::Status& status) {
 int create_from_flags(const GlobalOptions& global, const CreateOptions& o,
                       const generate::Generator& generator) {
   if (o.names_files()) return fail_usage("use either a subcommand of `create`, or files");
+  if (o.edits || o.change.record) return fail_usage("--edit and --record work only with `create -f FILE`");
   Result<Change> change = Change::make(o.change, o.output);
   if (!change.ok()) return fail(change.error());
   if (o.inputs.name.empty()) return fail_usage("name must be specified");
@@ -312,7 +319,7 @@ Command create_command() {
       .arguments = joined({selection_arguments(o->selection, kByFile | kByLabel),
                            {{"--raw", &o->raw, "Send the file with POST to this path of the server"},
                             {"--edit", &o->edits, "Change each object in your editor before it is created"},
-                            {"--windows-line-endings", &o->edit.windows_line_endings,
+                            {"--windows-line-endings", &o->windows_line_endings,
                              "With --edit: end the lines of the file with CR LF"}},
                            change_arguments(o->change, kRecordFlag),
                            common}),

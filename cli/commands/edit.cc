@@ -18,7 +18,7 @@ int run_edit(const GlobalOptions& global, EditCommandOptions& options) {
   options.selection.all = true;
   options.selection.subresource = options.edit.subresource = options.change.subresource;
   options.edit.save_config = options.change.save_config;
-  options.edit.as_json = options.output.format == "json";
+  options.edit.format = options.output.format;
   const auto selected = select_objects(global, options.selection);
   if (!selected || selected->code != 0) return 1;
   int code = 0;

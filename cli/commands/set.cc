@@ -218,10 +218,10 @@ Command set_command() {
       "deployment/web nginx=nginx:1.27", run_set_image, record);
   add("resources", "Set the requests and limits of containers",
       "deployment/web --requests=cpu=100m --limits=memory=1Gi", run_set_resources,
-      {containers,
-       record[0],
-       {"--limits", &o->limits, "For example cpu=1,memory=1Gi"},
-       {"--requests", &o->requests, "For example cpu=100m,memory=256Mi"}});
+      joined({record,
+              {containers,
+               {"--limits", &o->limits, "For example cpu=1,memory=1Gi"},
+               {"--requests", &o->requests, "For example cpu=100m,memory=256Mi"}}}));
   add(
       "selector", "Set the selector of a Service", "service/web app=web,track=blue",
       [](const GlobalOptions& global, SetOptions& options) {

@@ -87,12 +87,14 @@ Claims check_claims(Inquiry& q, const Value& pod) {
     if (!claim.is_missing) continue;
     const std::string similar =
         is_ephemeral ? "" : q.similar_name("persistentvolumeclaims", ns_of(pod), name);
-    q.add(Level::kCause, "MissingClaim", pod, "The PersistentVolumeClaim " + name + " does not exist.")
-        .because("The volume " + text(volume, "name") + " needs it.")
-        .because(similar.empty() ? "" : "There is a claim " + similar + ".")
-        .because(is_ephemeral ? q.event_text(q.warning(pod, "FailedBinding")) : "")
-        .step("Create the claim, or correct its name.",
-              command({"get", "persistentvolumeclaims"}, ns_of(pod)));
+    Finding& finding =
+        q.add(Level::kCause, "MissingClaim", pod, "The PersistentVolumeClaim " + name + " does not exist.")
+            .because("The volume " + text(volume, "name") + " needs it.")
+            .because(similar.empty() ? "" : "There is a claim " + similar + ".")
+            .because(is_ephemeral ? q.event_text(q.warning(pod, "FailedBinding")) : "");
+    if (!is_ephemeral) q.offer_undelete(finding, "persistentvolumeclaims", ns_of(pod), name);
+    finding.step("Create the claim, or correct its name.",
+                 command({"get", "persistentvolumeclaims"}, ns_of(pod)));
     out = {true, name, similar};
   }
   return out;

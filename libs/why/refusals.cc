@@ -128,9 +128,11 @@ void check_refusal(Inquiry& q, const Value& owner, const std::string& message) {
                   "Set the fields that the message names. The label pod-security.kubernetes.io/enforce of "
                   "the namespace chooses the level.");
   } else if (const std::string account = between(message, "serviceaccount \"", "\""); !account.empty()) {
-    add("MissingServiceAccount", "The ServiceAccount " + account + " for " + what + " does not exist.")
-        .step("Create it, or correct serviceAccountName.",
-              account.starts_with('-') ? "" : command({"create", "serviceaccount", account}, ns));
+    Finding& finding =
+        add("MissingServiceAccount", "The ServiceAccount " + account + " for " + what + " does not exist.");
+    q.offer_undelete(finding, "serviceaccounts", ns, account);
+    finding.step("Create it, or correct serviceAccountName.",
+                 account.starts_with('-') ? "" : command({"create", "serviceaccount", account}, ns));
   } else if (const std::string priority = between(message, "no PriorityClass with name ", " ");
              !priority.empty()) {
     add("MissingPriorityClass", "The PriorityClass " + priority + " for " + what + " does not exist.")

@@ -158,6 +158,22 @@ def test_create_opens_the_editor_again_after_a_refusal(s):
     check('"Bad" is invalid' in done.stderr, f"the refusal is shown: {done.stderr}")
 
 
+def test_record_keeps_values_out_of_a_secret_and_survives_a_missing_permission(s):
+    cause = "jsonpath={.metadata.annotations.kubernetes\\.io/change-cause}"
+    coxctl(s, "create", "secret", "generic", "db")
+    equal(coxctl(s, "-n", "default", "patch", "secret", "db", "-p", "stringData: {a: b}", "--record", "-o", cause), "coxctl patch", "a patch")
+    equal(coxctl(s, "annotate", "secret", "db", "kubernetes.io/change-cause=mine", "--record", "-o", cause), "mine", "the user's own cause")
+    coxctl(s, "create", "deployment", "web", "--image=i")
+    coxctl(s, "create", "role", "r", "--verb=get,patch", "--resource=deployments/scale")
+    coxctl(s, "create", "role", "g", "--verb=get", "--resource=deployments")
+    for role in "rg":
+        coxctl(s, "create", "rolebinding", role, "--role", role, "--user=sam")
+    scale = ("scale", "deploy/web", "--replicas=2", "--as=sam")
+    wait_until("the roles apply", 30, lambda: run(s, *scale).returncode == 0)
+    done = run(s, *scale, "--record")
+    check(done.returncode == 0 and "not recorded" in done.stderr, done.stderr)
+
+
 def test_dry_runs(s):
     for how, said in (("client", "(dry run)"), ("server", "(server dry run)")):
         check(said in coxctl(s, "apply", f"--dry-run={how}", "-f", "-", stdin=config_map("m", a=1)), how)

@@ -222,6 +222,27 @@ def test_commits_that_lose_are_paced(s):
     check(time.monotonic() - began > 1.8, "25 MB take two seconds more than the burst of 16 MiB")
 
 
+def test_admission_is_also_repeated_with_an_authorization_webhook(s):
+    start_authorizer(s, lambda _: {"allowed": False}, "--authorization-mode", "Node,Webhook,RBAC")
+    test_admission_is_repeated_after_a_change_of_what_it_has_read(s)
+
+
+def test_a_deleted_service_range_gives_no_address(s):
+    ranges = "/apis/networking.k8s.io/v1/servicecidrs"
+    created(s, ranges, {"metadata": {"name": "more"}, "spec": {"cidrs": ["10.200.0.0/24"]}})
+    intercept(s, "last", lambda _: s.call("DELETE", ranges + "/more"))
+    service = create(CORE + "/services", "a", spec={"clusterIP": "10.200.0.9", "ports": [{"port": 80}]})
+    check("not in the valid range" in refused(s, [service, create(MAPS, "last")], 422, 0), "the reason")
+
+
+def test_nodes_get_no_transactions_and_bodies_cannot_grow(s):
+    node = s.tls(None)
+    node.load_cert_chain(*issue(s, "/O=system:nodes/CN=system:node:n", ca="client-ca"))
+    commit(s, [create("/api/v1/nodes", "n")], 403, context=node)
+    numbers = '{"requests":[{"method":"POST","path":"%s","body":[%s1]}]}' % (MAPS, "1e20," * 300_000)
+    equal(s.call("POST", "/transaction/v1", numbers.encode()).status, 413, "numbers that are long when they are written again")
+
+
 def test_a_user_has_few_open_transactions(s):
     eve, release = user(s, "eve", EDITS_MAPS), threading.Event()
     intercept(s, "slow", lambda _: release.wait(20))

@@ -174,21 +174,34 @@ def test_a_stuck_namespace_names_what_holds_it(s):
     equal(s.call("GET", "/api/v1/namespaces/old/secrets/held").status, 404, "the Secret afterwards")
 
 
-def test_a_deleted_object_is_offered_back_only_to_those_who_may_see_its_history(s):
+def test_a_deleted_object_is_offered_back_with_the_user_who_began_its_deletion(s):
     def offer(context=None):
         missing = next(one for one in why(s, "ingress/i", context)["findings"] if one["reason"] == "MissingService")
         return [missing["evidence"], missing["next"][0]["command"]] if missing["evidence"] else None
     ingress = {"metadata": {"name": "i"}, "spec": {"defaultBackend": {"service": {"name": "web", "port": {"number": 80}}}}}
     created(s, "/apis/networking.k8s.io/v1/namespaces/default/ingresses", ingress)
     equal(offer(), None, "a Service that has never existed")
-    created(s, f"{CORE}/services", {"metadata": {"name": "web"}, "spec": {"ports": [{"port": 80}]}})
-    s.call("DELETE", f"{CORE}/services/web")
+    created(s, f"{CORE}/services", {"metadata": {"name": "web", "finalizers": ["a.io/b"]}, "spec": {"ports": [{"port": 80}]}})
+    eve = user(s, "eve", {"apiGroups": [""], "resources": ["services"], "verbs": ["delete"]},
+               {"apiGroups": ["networking.k8s.io"], "resources": ["ingresses"], "verbs": ["get"]})
+    s.call("DELETE", f"{CORE}/services/web", context=eve)
+    patch(s, f"{CORE}/services/web", {"metadata": {"finalizers": None}})
     evidence, command = wait_until("the history has the deletion", 30, offer, 0.05)
-    check(evidence[0].endswith(" ago by kubernetes-admin."), evidence)
-    eve = user(s, "eve", {"apiGroups": ["networking.k8s.io"], "resources": ["ingresses"], "verbs": ["get"]})
-    check("kubernetes-admin" not in json.dumps(why(s, "ingress/i", eve)), "a user who may not read Services learns nothing")
+    check(evidence[0].endswith(" ago by eve."), evidence)
+    check("deleted" not in json.dumps(why(s, "ingress/i", eve)), "a user who may not read Services learns nothing")
     shell(s, command)
     equal(s.call("GET", f"{CORE}/services/web").status, 200, "the Service after the proposed command")
+
+
+def test_the_objects_of_an_earlier_namespace_are_not_offered_back(s):
+    def answer():
+        return shell(s, "coxctl why ingress/i -n shop")
+    start = "coxctl create ns shop && coxctl create ingress i --default-backend=web:80 -n shop"
+    shell(s, start + " && coxctl create service clusterip web --tcp=80 -n shop && coxctl delete service web -n shop")
+    wait_until("the history has the deletion", 30, lambda: "undelete" in answer(), 0.05)
+    with daemons(s, "controller-manager"):
+        shell(s, "coxctl delete ns shop && " + start)
+    check("does not exist" in answer() and "undelete" not in answer(), answer())
 
 
 def test_the_command_prints_the_cause_first_and_nothing_that_a_pod_could_abuse(s):

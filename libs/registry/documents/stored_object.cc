@@ -184,6 +184,10 @@ Encoded encode(const json::Value& object) {
   return out;
 }
 
+std::size_t size_without_revision(const store::EntryPtr& stored) {
+  return stored == nullptr ? 0 : stored->value.size() - std::to_string(stored->mod_revision).size();
+}
+
 bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped) {
   const std::string revision = std::to_string(stored.mod_revision);
   const std::string_view bytes = encoded.bytes;

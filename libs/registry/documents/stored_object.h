@@ -35,6 +35,8 @@ Encoded encode(const json::Value& object);
 // Whether `encoded` differs from `stored` only in the revision. The `skipped` bytes after the resourceVersion
 // of `stored` are ignored (stored_managers.h).
 bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped = 0);
+// The size to compare with that of an Encoded, which lacks the digits of the resourceVersion. 0 for null.
+std::size_t size_without_revision(const store::EntryPtr& stored);
 
 // Parses stored bytes. They were validated before their commit, so only corruption or data of an old release
 // can make this fail; the request is then answered with 500.

@@ -7,6 +7,8 @@ namespace coxswain::registry {
 
 store::Store& Call::store() const { return staged == nullptr ? core.store : *staged; }
 
+Premises* Call::premises() const { return staged == nullptr ? nullptr : staged->premises(); }
+
 ParsedObjects& Call::parsed_objects() const {
   return staged == nullptr ? core.parsed_objects : staged->parsed_objects();
 }

@@ -42,7 +42,6 @@ struct Call {
   std::shared_ptr<WebhookReviews> reviews;       // null without an authorization webhook
   std::shared_ptr<FlowTicket> ticket;            // null if no FlowSchema applies
   std::shared_ptr<StagedStore> staged;           // null unless the request is a part of a transaction
-  std::shared_ptr<Premises> premises;            // set together with `staged`
   Output output;
   std::int64_t now_unix_ms = 0;
   std::int64_t started_ms = 0;
@@ -71,6 +70,7 @@ struct Call {
   // A write uses these in place of those of `core`, so that it sees the earlier writes of its transaction.
   store::Store& store() const;
   ParsedObjects& parsed_objects() const;
+  Premises* premises() const;  // null outside of transactions
   Context context();
   api::GroupResource group_resource() const;
   std::string key() const;  // the store key of the requested object

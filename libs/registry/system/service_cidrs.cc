@@ -9,7 +9,7 @@ namespace coxswain::registry {
 
 api::ApiResult<ServiceCidrs> read_service_cidrs(Core& core) {
   const Result<store::RangeResult> stored =
-      core.store.range({.prefix = "/registry/networking.k8s.io/servicecidrs/", .limit = 256});
+      core.store.range({.prefix = kServiceCidrPrefix, .limit = kMostServiceCidrs});
   if (!stored.ok()) return status_of_store_error(stored.error());
   ServiceCidrs out;
   for (const store::EntryPtr& entry : stored->entries) {

@@ -81,7 +81,12 @@ void Premises::add_rules(const UserInfo& user, std::string_view ns) {
 
 void Premises::add_room() {
   const store::StoreHealth health = store::health_of(store_);
-  if (health.data_bytes >= health.max_data_bytes) return;
+  // The shares of namespaces are not checked in a full store, so the room that is freed meanwhile is not for
+  // this transaction.
+  if (health.data_bytes >= health.max_data_bytes)
+    return add("full", [this, most = health.max_data_bytes] {
+      return std::uint64_t{store::health_of(store_).data_bytes >= most};
+    });
   const std::uint64_t most = health.data_bytes + (health.max_data_bytes - health.data_bytes) / 8;
   add("room", [this, most] { return std::uint64_t{store::health_of(store_).data_bytes <= most}; });
 }

@@ -11,6 +11,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostPathBytes = 4096, kMostContentTypeBytes = 256;
+constexpr std::size_t kMostWrittenBytes = 4 << 20;  // a number such as 1e20 grows when it is written again
 
 bool is_printable_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
@@ -50,13 +51,17 @@ api::ApiResult<std::vector<TransactionRequest>> parse_transaction(std::string_vi
     return api::request_too_large("a transaction may have at most " +
                                   std::to_string(kMostRequestsOfTransaction) + " requests");
   std::vector<TransactionRequest> requests;
+  std::size_t room = kMostWrittenBytes;
   for (const json::Value& request : list) {
     if (const std::string mistake = mistake_in(request); !mistake.empty())
       return api::bad_request("requests[" + std::to_string(requests.size()) + "]" + mistake);
     const json::Value& content = json::member_or_null(request, "body");
+    std::string text = content.is_null() ? "" : json::write_start(content, room + 1);
+    if (text.size() > room)
+      return api::request_too_large("the bodies are too large for one transaction: send fewer of them");
+    room -= text.size();
     requests.push_back({request.get_string("method"), request.get_string("path"),
-                        request.get_string("contentType", "application/json"),
-                        content.is_null() ? "" : json::write(content)});
+                        request.get_string("contentType", "application/json"), std::move(text)});
   }
   return requests;
 }

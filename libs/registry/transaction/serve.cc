@@ -8,6 +8,7 @@
 #include "libs/common/log/contain.h"
 #include "libs/http/chunks.h"
 #include "libs/registry/audit/record.h"
+#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/history/history.h"
@@ -91,8 +92,8 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
 
   void begin_attempt() {
     record_finished();
-    staged_ = std::make_shared<StagedStore>(call_->core.store);
-    premises_ = std::make_shared<Premises>(call_->core.store, call_->core.roles);
+    staged_ = std::make_shared<StagedStore>(call_->core.store,
+                                            std::make_shared<Premises>(call_->core.store, call_->core.roles));
     kept_bytes_ = 0;
     has_paid_ = false;
     go_on();
@@ -122,7 +123,6 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     };
     const auto call = std::make_shared<Call>(call_->core);
     call->staged = staged_;
-    call->premises = premises_;
     const auto exchange = std::make_shared<StagedExchange>(
         call_->exchange, request_of(requests_[finished_.size()], call_->request()), answered);
     api::ApiResult<void> passed = pass_head(*call, exchange->request());
@@ -145,7 +145,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     kept_bytes_ += bytes_kept_for(one.call->request()) + http::size_of(one.response.body);
     finished_.push_back(std::move(one));
     const std::size_t staged_bytes = staged_->bytes();
-    const std::size_t kept_bytes = kept_bytes_ + premises_->bytes();
+    const std::size_t kept_bytes = kept_bytes_ + staged_->premises()->bytes();
     if (staged_bytes > kMostStagedBytes || kept_bytes > kMostKeptBytes)
       return fail(
           api::request_too_large("the objects are too large for one transaction: send fewer of them"));
@@ -170,7 +170,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   void check_and_commit() {
     for (std::size_t index = 0; index < finished_.size(); ++index)
       if (!has_recent_access(*finished_[index].call) && !is_authorized_at_once(index)) return;
-    if (!premises_->still_hold()) return try_again();
+    if (!staged_->premises()->still_hold()) return try_again();
     commit();
   }
 
@@ -300,7 +300,6 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
   bool is_committed_ = false, is_outcome_known_ = true;
   // These belong to the current attempt.
   std::shared_ptr<StagedStore> staged_;
-  std::shared_ptr<Premises> premises_;
   std::vector<Finished> finished_;
   std::size_t kept_bytes_ = 0;
   bool has_paid_ = false;
@@ -322,6 +321,11 @@ void handle_transaction(const CallPtr& call) {
         json::Value::object({{"maxRequests", kMostRequestsOfTransaction}, {"maxBytes", kMostBodyBytes}}));
   if (request.method != "POST")
     return respond_status(call, api::Status(405, "MethodNotAllowed", "use POST for this endpoint"));
+  // They need none, and some of their limits count only committed objects.
+  if (is_node_or_joining(call->user) || is_daemon_of_node(call->user))
+    return respond_status(
+        call, api::Status(403, "Forbidden",
+                          "nodes and bootstrap tokens may not use transactions: send single requests"));
   // A client that expects a dry run must not get real writes.
   const auto is_timeout = [](const auto& parameter) { return parameter.first == "timeout"; };
   if (!std::ranges::all_of(request.query, is_timeout))

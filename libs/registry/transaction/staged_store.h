@@ -13,12 +13,15 @@
 
 namespace coxswain::registry {
 
+class Premises;  // premises.h
+
 class StagedStore final : public store::Store {
  public:
   // Staged entries have revisions from here on, which the store never reaches.
   static constexpr store::Revision kFirstRevision = 9'000'000'000'000'000'000;
 
-  explicit StagedStore(store::Store& below) : below_(below) {}
+  explicit StagedStore(store::Store& below, std::shared_ptr<Premises> premises = nullptr)
+      : below_(below), premises_(std::move(premises)) {}
 
   // Reads are always at the present revision.
   Result<store::EntryPtr> get(std::string_view key, store::Revision revision = 0) const override;
@@ -32,6 +35,8 @@ class StagedStore final : public store::Store {
   store::Revision revision() const override { return below_.revision(); }
   store::Stats stats() const override { return below_.stats(); }
 
+  // What the staged writes rely on, beside their conditions.
+  Premises* premises() const { return premises_.get(); }
   // Staged entries must not get into the cache that all requests share.
   ParsedObjects& parsed_objects() { return parsed_objects_; }
   bool has_written_object(std::string_view key) const;  // as the first op of a request
@@ -59,6 +64,7 @@ class StagedStore final : public store::Store {
   Result<store::TxnResult> stage(store::Txn txn);            // mutex_ held
 
   store::Store& below_;
+  const std::shared_ptr<Premises> premises_;
   ParsedObjects parsed_objects_{64u << 10};
   mutable std::mutex mutex_;
   // Guarded by mutex_.

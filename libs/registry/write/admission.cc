@@ -220,7 +220,7 @@ class View : public AdmissionView {
   }
 
   Attempt& attempt_;
-  Premises* const premises_ = attempt_.call.premises.get();  // null outside of transactions
+  Premises* const premises_ = attempt_.call.premises();  // null outside of transactions
   api::ApiResult<void> failed_;
 };
 
@@ -297,7 +297,8 @@ bool has_configured_admission(const Call& call, SeenObjects* seen) {
   if (call.resource->group == kAdmissionGroup && !call.resource->plural.ends_with("webhookconfigurations"))
     return false;
   if (seen != nullptr && seen->has_admission_objects) return *seen->has_admission_objects;
-  if (call.premises != nullptr) call.premises->add_list(prefix, 6 * kMostListed);  // the group has six kinds
+  if (Premises* premises = call.premises())
+    premises->add_list(prefix, 6 * kMostListed);  // the group has six kinds
   const bool has_objects = call.store().count(prefix) > 0;
   if (seen != nullptr) seen->has_admission_objects = has_objects;
   return has_objects;

@@ -9,6 +9,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/registry/system/service_cidrs.h"
+#include "libs/registry/transaction/premises.h"
 #include "libs/registry/write/companion.h"
 
 namespace coxswain::registry {
@@ -76,6 +77,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
     return !owner(claim).empty() || is_reserved_for_another(attempt, claim) || share.denies(claim);
   };
   Causes causes;
+  if (Premises* premises = attempt.call.premises()) premises->add_list(kServiceCidrPrefix, kMostServiceCidrs);
   COX_ASSIGN_OR_RETURN(const ServiceCidrs cidrs, read_service_cidrs(attempt.call.core));
   Context context = attempt.call.context();
   context.service_cidrs = cidrs.ready;

@@ -103,9 +103,7 @@ bool leaves_no_room(const Attempt& attempt, std::size_t bytes) {
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
   const std::size_t most = largest(attempt);
   const store::EntryPtr& old = attempt.current;
-  // Subtracts the digits of the resourceVersion, because the new size does not include them.
-  const std::size_t before =
-      old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
+  const std::size_t before = size_without_revision(old);
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
   if (bytes > before && leaves_no_room(attempt, bytes))
     return api::request_too_large(

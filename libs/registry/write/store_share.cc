@@ -39,9 +39,9 @@ api::ApiResult<void> check_store_share(const Attempt& attempt) {
   // An update that removes a finalizer also counts as a deletion for the store, but it can add anything.
   if (attempt.removes || attempt.operation.action == Action::kDelete) return {};
   const std::size_t bytes = attempt.txn.ops.front().value.size();
-  const std::size_t before = attempt.current == nullptr ? 0 : attempt.current->value.size();
+  const std::size_t before = size_without_revision(attempt.current);
   if (bytes <= before || has_no_share(attempt)) return {};
-  if (attempt.call.premises != nullptr) attempt.call.premises->add_room();
+  if (Premises* premises = attempt.call.premises()) premises->add_room();
   const store::StoreHealth health = store::health_of(attempt.call.core.store);
   // A full store decides by itself. An external etcd reports no limit.
   if (health.data_bytes >= health.max_data_bytes) return {};

@@ -64,6 +64,16 @@ TEST_CASE("one namespace cannot fill the store") {
     CHECK(status == 403);
     CHECK(cluster.used_part() == Approx(0.88).margin(0.02));
     CHECK(cluster.as_tenant("POST", "modest/configmaps", SmallStore::object_with("a", 9))->status() == 201);
+    // The other namespace has used some room, so not even one more byte is allowed.
+    CHECK(cluster.as_tenant("POST", "modest/configmaps", SmallStore::object_with("b", 9'000))->status() ==
+          201);
+    const auto grows_to = [&](std::size_t bytes) {
+      return cluster.as_tenant("PATCH", "greedy/configmaps/o98", SmallStore::object_with("o98", bytes))
+                 ->status() == 200;
+    };
+    std::size_t bytes =
+        cluster.json("GET", "/api/v1/namespaces/greedy/configmaps/o98", 200)["data"].get_string("a").size();
+    CHECK_FALSE(grows_to(++bytes));
     // A deletion makes this object larger, because it has a finalizer.
     CHECK(cluster.as_tenant("DELETE", "greedy/configmaps/o0")->status() == 200);
   }

@@ -7,11 +7,17 @@
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
-#include "libs/registry/insight/past.h"
+#include "libs/registry/insight/undo_plans.h"
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry::insight {
 namespace {
+
+std::string user_of(const archive::Change& change) {
+  const json::Value described = describe_change(change);
+  const std::string sender = described.get_string_path({"author", "impersonator"});
+  return (sender.empty() ? "" : sender + " as ") + described.get_string_path({"author", "user"});
+}
 
 class CallersObjects : public why::Source {
  public:
@@ -65,19 +71,24 @@ class CallersObjects : public why::Source {
     api::ApiResult<Past> past = Past::open(request_);
     if (!kind.ok() || !past.ok() || (ns + name).contains('/')) return std::nullopt;
     const std::optional<store::Revision> after = past->visible_after(**kind, ns, name);
-    if (!after) return std::nullopt;
+    const store::EntryPtr home = reader_.unfiltered_get(*reader_.kind_of("v1", "Namespace"), "", ns);
+    if (!after || home == nullptr) return std::nullopt;
+    // undelete refuses the objects of an earlier namespace with this name.
     const archive::Query query{.prefix = object_key(*(*kind)->resource, ns, name),
                                .is_key = true,
-                               .after = *after,
-                               .with_values = false,
+                               .after = std::max(*after, home->create_revision),
                                .is_late = [end_ms = system_clock().now_ms() + kSearchMs] {
                                  return system_clock().now_ms() > end_ms;
                                }};
     std::optional<Deletion> found;
-    static_cast<void>(past->unfiltered_changes(query, [&](const archive::Change& newest) {
-      if (newest.type() == archive::ChangeType::kDeleted)
-        found = {newest.unix_ms, describe_change(newest).get_string_path({"author", "user"})};
-      return false;
+    bool is_gone = false;
+    // The newest change may only have removed a finalizer, so the search goes on to the request that began
+    // the deletion.
+    static_cast<void>(past->unfiltered_changes(query, [&](const archive::Change& change) {
+      is_gone |= change.type() == archive::ChangeType::kDeleted;
+      if (!is_gone || !check_readable(change).ok()) return false;
+      if (begins_deletion(change)) found = {change.unix_ms, user_of(change)};
+      return !found;
     }));
     return found;
   }
