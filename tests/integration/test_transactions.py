@@ -201,10 +201,10 @@ def test_a_slow_transaction_does_not_backdate_its_objects(s):
     born = s.call("GET", paths[2]).json()["metadata"]["creationTimestamp"]
     intercept(s, "last", lambda _: time.sleep(2))
     began = time.time()
-    answer = commit(s, [create(MAPS, "new"), {"method": "DELETE", "path": paths[1]}, change(paths[2], data={"a": "b"}), create(MAPS, "last")])
+    answer = commit(s, [create(MAPS, "new"), {"method": "DELETE", "path": paths[1] + "?gracePeriodSeconds=2000000000"}, change(paths[2], data={"a": "b"}), create(MAPS, "last")])
     stored = [s.call("GET", path).json() for path in paths]
     equal([one["object"] for one in answer["results"][:3]], stored, "the answers")
-    for metadata, field, least in ((stored[0]["metadata"], "creationTimestamp", 2), (stored[1]["metadata"], "deletionTimestamp", 32)):
+    for metadata, field, least in ((stored[0]["metadata"], "creationTimestamp", 2), (stored[1]["metadata"], "deletionTimestamp", 2_000_000_002)):
         check(metadata[field] >= time.strftime("%FT%TZ", time.gmtime(began + least)), f"{field} is that of the commit: {metadata}")
     equal(stored[2]["metadata"]["creationTimestamp"], born, "the age of an updated object")
 
@@ -241,6 +241,26 @@ def test_nodes_get_no_transactions_and_bodies_cannot_grow(s):
     commit(s, [create("/api/v1/nodes", "n")], 403, context=node)
     numbers = '{"requests":[{"method":"POST","path":"%s","body":[%s1]}]}' % (MAPS, "1e20," * 300_000)
     equal(s.call("POST", "/transaction/v1", numbers.encode()).status, 413, "numbers that are long when they are written again")
+
+
+def test_permissions_beside_the_verb_must_last_until_the_commit(s):
+    weak = [EDITS_MAPS, {"apiGroups": [""], "resources": ["secrets"], "verbs": ["patch"]}]
+    strong = weak + [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["create"]},
+                     {"apiGroups": ["rbac.authorization.k8s.io"], "resources": ["roles"], "verbs": ["create"]}]
+    eve = user(s, "eve", *strong)
+    steps = []
+    intercept(s, "pause", lambda _: steps and patch(s, RBAC + "/clusterroles/eve", {"rules": steps.pop(0)}) and time.sleep(0.3))
+    pause = create(MAPS + "?dryRun=All", "pause")
+    applied = {"method": "PATCH", "path": CORE + "/secrets/a?fieldManager=m", "contentType": "application/apply-patch+yaml",
+               "body": {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}}}
+    steps[:] = [weak]
+    check("cannot create" in refused(s, [applied, pause], 403, 0, context=eve), "an apply that creates")
+    # The rules are the same at the first check and at the commit, but not in between.
+    reads = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}
+    roles = RBAC + "/namespaces/default/roles"
+    steps[:] = [strong, strong + [reads], strong]
+    requests = [pause, create(roles, "a", rules=[EDITS_MAPS]), pause, create(roles, "b", rules=[reads]), pause]
+    check("not currently held" in refused(s, requests, 403, 3, context=eve), "a permission that came and went")
 
 
 def test_a_user_has_few_open_transactions(s):

@@ -18,6 +18,7 @@
 #include "libs/registry/request/webhook_reviews.h"
 #include "libs/registry/store_admin/store_admin.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/transaction/premises.h"
 #include "libs/registry/transaction/serve.h"
 
 namespace coxswain::registry {
@@ -156,12 +157,14 @@ bool is_limited_to_controllers(const Call& call, const Access& wider) {
 }
 
 bool may(const Call& call, const UserInfo& user, const Access& access) {
+  if (Premises* premises = call.premises()) premises->add_permission(user, access);
   WebhookDecision said;
   return is_permitted(call, user, access, {}, said);
 }
 
 AccessDecision decide_access(const Call& call, const UserInfo& user, const Access& access,
                              const Selectors& selectors) {
+  if (Premises* premises = call.premises()) premises->add_permission(user, access);
   WebhookDecision said;
   const bool allowed = is_permitted(call, user, access, selectors, said);
   return with_reason(call, user, access, {allowed, said.reason});

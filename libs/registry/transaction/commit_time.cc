@@ -26,8 +26,7 @@ void overwrite_field(std::string& object, std::string_view name, std::string_vie
 }  // namespace
 
 void set_commit_time(std::string& object, std::string_view stored, std::int64_t now_unix_ms) {
-  constexpr std::int64_t kLongestGraceS =
-      1'000'000'000;  // a longer one could overflow, and a minute does not matter
+  constexpr std::int64_t kLongestGraceS = INT64_MAX / 1'000'000'000;  // no deletion gets a longer one
   const auto set = [&](std::string_view name, std::int64_t after_s) {
     if (metadata_field(stored, name).empty())
       overwrite_field(object, name, '"' + format_rfc3339(now_unix_ms + 1000 * after_s) + '"');

@@ -10,6 +10,8 @@
 namespace coxswain::registry {
 namespace {
 
+constexpr std::size_t kMostScannedBytes = 64 << 10;  // this may run on an I/O thread
+
 void mix(std::uint64_t& hash, std::string_view text) {
   hash = hash_text(std::to_string(hash) + " " + std::string(text));
 }
@@ -28,15 +30,25 @@ std::string limits_of(const store::Entry& quota) {
 void Premises::add(std::string name, Read read) {
   constexpr std::size_t kBytesOfPremise = 400;
   const std::lock_guard lock(mutex_);
-  if (premises_.contains(name)) return;
+  // A value may change and come back, such as a permission that is granted and revoked.
+  if (const auto known = premises_.find(name); known != premises_.end()) {
+    has_changed_ |= known->second.read() != known->second.value;
+    return;
+  }
   bytes_ += kBytesOfPremise + 2 * name.size();
   const std::uint64_t value = read();
   premises_.emplace(std::move(name), Premise{std::move(read), value});
 }
 
-const UserInfo& Premises::sender(const UserInfo& user) {
+std::pair<std::size_t, const UserInfo*> Premises::remember(const UserInfo& user) {
   const std::lock_guard lock(mutex_);
-  return sender_ ? *sender_ : sender_.emplace(user);
+  const auto known = std::ranges::find_if(
+      users_, [&](const UserInfo& other) { return other.name == user.name && other.groups == user.groups; });
+  if (known != users_.end()) return {known - users_.begin(), &*known};
+  bytes_ += sizeof(UserInfo) + user.name.size();
+  for (const std::string& group : user.groups) bytes_ += sizeof group + group.size();
+  users_.push_back(user);
+  return {users_.size() - 1, &users_.back()};
 }
 
 void Premises::add_object(const std::string& key) {
@@ -52,8 +64,13 @@ void Premises::add_list(const std::string& prefix, std::size_t limit) {
   const bool is_of_quotas = prefix.starts_with("/registry/core/resourcequotas/");
   add("list " + prefix, [this, prefix, limit, is_of_quotas] {
     std::uint64_t hash = 0;
-    for (const store::EntryPtr& entry : store_.range({.prefix = prefix, .limit = limit}).value_or({}).entries)
-      mix(hash, is_of_quotas ? limits_of(*entry) : std::to_string(entry->mod_revision));
+    std::size_t bytes = 0;
+    for (const store::EntryPtr& entry :
+         store_.range({.prefix = prefix, .limit = limit}).value_or({}).entries) {
+      bytes += entry->value.size();
+      mix(hash, is_of_quotas && bytes <= kMostScannedBytes ? limits_of(*entry)
+                                                           : std::to_string(entry->mod_revision));
+    }
     return hash;
   });
 }
@@ -63,18 +80,20 @@ void Premises::add_permission(const UserInfo& user, const Access& access) {
                                             std::string(access.group),       std::string(access.resource),
                                             std::string(access.subresource), std::string(access.ns),
                                             std::string(access.name)};
-  std::string name = "permission";
+  const auto [number, holder] = remember(user);
+  std::string name = "permission " + std::to_string(number);
   for (const std::string& part : parts) name += " " + std::to_string(part.size()) + " " + part;
-  add(std::move(name), [this, &sender = sender(user), parts] {
+  add(std::move(name), [this, holder, parts] {
     const auto& [verb, path, group, resource, subresource, ns, object] = parts;
-    return std::uint64_t{roles_.allows(sender, {verb, path, group, resource, subresource, ns, object})};
+    return std::uint64_t{roles_.allows(*holder, {verb, path, group, resource, subresource, ns, object})};
   });
 }
 
 void Premises::add_rules(const UserInfo& user, std::string_view ns) {
-  add("rules " + std::string(ns), [this, &sender = sender(user), ns = std::string(ns)] {
+  const auto [number, holder] = remember(user);
+  add("rules " + std::to_string(number) + " " + std::string(ns), [this, holder, ns = std::string(ns)] {
     std::uint64_t hash = 0;
-    for (const PolicyRule& rule : roles_.rules_of(sender, ns)) mix(hash, json::write(to_json(rule)));
+    for (const PolicyRule& rule : roles_.rules_of(*holder, ns)) mix(hash, json::write(to_json(rule)));
     return hash;
   });
 }
@@ -93,8 +112,9 @@ void Premises::add_room() {
 
 bool Premises::still_hold() const {
   const std::lock_guard lock(mutex_);
-  return std::ranges::all_of(premises_,
-                             [](const auto& each) { return each.second.read() == each.second.value; });
+  return !has_changed_ && std::ranges::all_of(premises_, [](const auto& each) {
+    return each.second.read() == each.second.value;
+  });
 }
 
 std::size_t Premises::bytes() const {

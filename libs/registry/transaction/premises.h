@@ -1,14 +1,14 @@
 // What admission has relied on for the requests of a transaction: objects such as Namespaces and policies,
-// the sender's permissions, and the room in the store. The sender can delay its commit, and must not get past
+// permissions, and the room in the store. The sender can delay its commit, and must not get past
 // a change that an administrator makes meanwhile. Call each function before the read that it describes.
 // Thread-safe.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <mutex>
-#include <optional>
 #include <string>
 
 #include "libs/registry/authorization/role_bindings.h"
@@ -23,7 +23,6 @@ class Premises {
 
   void add_object(const std::string& key);
   void add_list(const std::string& prefix, std::size_t limit);
-  // `user` is the sender, and so the same in all calls.
   void add_permission(const UserInfo& user, const Access& access);
   void add_rules(const UserInfo& user, std::string_view ns);
   void add_room();
@@ -37,15 +36,17 @@ class Premises {
     Read read;
     std::uint64_t value = 0;
   };
-  void add(std::string name, Read read);  // does nothing if the name is known
-  const UserInfo& sender(const UserInfo& user);
+  void add(std::string name, Read read);
+  // Returns a number for the user, and a copy that lives as long as the premises.
+  std::pair<std::size_t, const UserInfo*> remember(const UserInfo& user);
 
   const store::Store& store_;
   const RoleBindings& roles_;
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   std::map<std::string, Premise> premises_;
-  std::optional<UserInfo> sender_;
+  std::deque<UserInfo> users_;
+  bool has_changed_ = false;  // two requests have seen different values
   std::size_t bytes_ = 0;
 };
 

@@ -7,6 +7,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
 #include "libs/http/chunks.h"
+#include "libs/http/payer.h"
 #include "libs/registry/audit/record.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/custom/definition.h"
@@ -17,6 +18,7 @@
 #include "libs/registry/request/deadline.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/request/local_exchange.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/request/priority.h"
 #include "libs/registry/request/recent_access.h"
 #include "libs/registry/request/respond.h"
@@ -322,7 +324,7 @@ void handle_transaction(const CallPtr& call) {
   if (request.method != "POST")
     return respond_status(call, api::Status(405, "MethodNotAllowed", "use POST for this endpoint"));
   // They need none, and some of their limits count only committed objects.
-  if (is_node_or_joining(call->user) || is_daemon_of_node(call->user))
+  if (is_node_or_joining(call->user) || payer_of_call(*call).rank == http::Rank::kNode)
     return respond_status(
         call, api::Status(403, "Forbidden",
                           "nodes and bootstrap tokens may not use transactions: send single requests"));

@@ -159,8 +159,6 @@ class View : public AdmissionView {
 
   const Catalogue& catalogue() const override { return *attempt_.call.catalogue; }
   AccessDecision decide(const UserInfo& user, const Access& access) override {
-    if (premises_ != nullptr && user.name == attempt_.call.user.name)
-      premises_->add_permission(attempt_.call.user, access);
     AccessDecision decision = decide_access(attempt_.call, user, access);
     if (has_open_review(attempt_.call))
       failed_ = api::service_unavailable("the authorization webhook has not answered yet", 1);

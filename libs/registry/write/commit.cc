@@ -222,10 +222,11 @@ Outcome plan_update(Attempt& attempt) {
 }
 
 // Returns how many bytes a write adds to the events of its namespace.
-std::size_t added_event_bytes(const Attempt& attempt, std::string_view key, std::string_view value) {
+std::size_t added_event_bytes(const Attempt& attempt, std::string_view key, std::string_view value,
+                              std::size_t bytes_before) {
   if (attempt.operation.action == Action::kDelete || !key.starts_with(kEventsPrefix)) return 0;
   if (attempt.current == nullptr) return key.size() + value.size();
-  return value.size() - std::min(value.size(), attempt.current->value.size());
+  return value.size() - std::min(value.size(), bytes_before);
 }
 
 // A node may write events to any namespace. So each of its daemons also has a share of its own there, in
@@ -235,7 +236,8 @@ constexpr std::size_t kWeightOfNodeDaemon = 16;
 // The code is 403, as for a quota. After 429, a daemon would try again and delay the events of other
 // namespaces.
 api::ApiResult<void> use_event_share(const Attempt& attempt, const Op& own) {
-  const std::size_t bytes = added_event_bytes(attempt, own.key, own.value);
+  const std::size_t bytes =
+      added_event_bytes(attempt, own.key, own.value, size_without_revision(attempt.current));
   if (bytes == 0) return {};
   const auto refusal = [&attempt](std::size_t limit, const char* sender) {
     return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
@@ -298,7 +300,8 @@ Outcome plan_commit(Attempt& attempt) {
 Written committed(Attempt& attempt, const store::TxnResult& result) {
   if (attempt.removes) return {.object = std::move(attempt.operation.object), .removed = true};
   const store::EntryPtr& entry = result.entries.front();
-  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0)
+  const std::size_t before = attempt.current == nullptr ? 0 : attempt.current->value.size();
+  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value, before); bytes > 0)
     attempt.call.core.event_shares.add(attempt.operation.ns, bytes);
   if (attempt.selectable != nullptr) entry->set_attachment(std::move(attempt.selectable));
   if (!attempt.replaced.is_null()) return {.object = std::move(attempt.replaced), .removed = true};
