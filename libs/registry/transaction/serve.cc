@@ -98,7 +98,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
                                             std::make_shared<Premises>(call_->core.store, call_->core.roles));
     kept_bytes_ = 0;
     has_paid_ = false;
-    go_on();
+    hold_and_go_on(0);
   }
 
  private:
@@ -145,6 +145,7 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
       return fail_at(finished_.size(), std::move(status));
     }
     kept_bytes_ += bytes_kept_for(one.call->request()) + http::size_of(one.response.body);
+    for (const std::string& warning : one.call->warnings) kept_bytes_ += sizeof warning + warning.size();
     finished_.push_back(std::move(one));
     const std::size_t staged_bytes = staged_->bytes();
     const std::size_t kept_bytes = kept_bytes_ + staged_->premises()->bytes();
@@ -152,7 +153,14 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
       return fail(
           api::request_too_large("the objects are too large for one transaction: send fewer of them"));
     // The staged values are kept as entries and as ops, and the commit copies them.
-    if (!call_->exchange->hold_answer(kept_bytes + 3 * staged_bytes))
+    hold_and_go_on(kept_bytes + 3 * staged_bytes);
+  }
+
+  // Counts `bytes` and the parsed requests toward the sender's share of memory.
+  void hold_and_go_on(std::size_t bytes) {
+    for (const TransactionRequest& request : requests_)
+      bytes += request.target.size() + request.body.capacity();
+    if (!call_->exchange->hold_answer(bytes))
       return fail(api::too_many_requests("too many large requests are being handled; try again later", 1));
     go_on();
   }
