@@ -1,7 +1,12 @@
 #include "libs/registry/flow/write_pacer.h"
 
-#include <catch2/catch.hpp>
+#include <atomic>
+#include <chrono>
 
+#include "libs/registry/test_cluster.h"
+#include "libs/registry/test_follower_store.h"
+
+using namespace coxswain;
 using namespace coxswain::registry;
 
 TEST_CASE("after a burst, a user stores large objects at a fixed rate") {
@@ -26,4 +31,31 @@ TEST_CASE("no bytes are free for a while after the controller-manager has lagged
   pacer.report_lag(0, 3'000);
   CHECK(pacer.free_bytes(1'999 + WritePacer::kStrictMs) == 0);
   CHECK(pacer.free_bytes(2'000 + WritePacer::kStrictMs) == WritePacer::kFreeBytes);
+}
+
+TEST_CASE("a large write pays for each commit that it loses") {
+  struct Contested : FollowerStore {
+    using FollowerStore::FollowerStore;
+    void txn(store::Txn txn, TxnDone done) override {
+      if (txn.ops.front().key.ends_with("/large") && losses_left-- > 0)
+        txn.compares.push_back({"/absent", 1});
+      FollowerStore::txn(std::move(txn), std::move(done));
+    }
+    std::atomic<int> losses_left = 24;
+  };
+  Cluster cluster;
+  Contested contested(*cluster.store);
+  Registry registry(contested, {.authenticate = false, .authorize = false});
+  REQUIRE(registry.bootstrap().ok());
+  http::Request request =
+      make_request("POST", "/api/v1/namespaces/default/configmaps",
+                   R"({"metadata":{"name":"large"},"data":{"a":")" + std::string(1'000'000, 'x') + R"("}})");
+  request.headers.emplace_back("Impersonate-User", "tenant");
+  const auto exchange = std::make_shared<LocalExchange>(std::move(request));
+  const auto began = std::chrono::steady_clock::now();
+  registry.handle(exchange);
+  REQUIRE(exchange->wait_done(300'000));
+  CHECK(exchange->status() == 201);
+  // 25 MB take almost two seconds more than the burst.
+  CHECK(std::chrono::steady_clock::now() - began > std::chrono::milliseconds(1'500));
 }

@@ -250,8 +250,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     call->exchange->post(wait_ms, [self = shared_from_this()] { self->run_in_turn(); });
   }
 
-  // Later attempts pay only if the object has grown meanwhile. The beginning of a deletion and the removal
-  // are free, because each object has only one of each.
+  // After a pause, an attempt pays only if the object has grown meanwhile. The beginning of a deletion and
+  // the removal are free, because each object has only one of each.
   api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
     const std::size_t bytes = attempt.txn.ops.front().value.size();
     paid_bytes = std::max(paid_bytes, call->core.write_pacer->free_bytes(call->core.clock.now_ms()));
@@ -418,6 +418,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       remembered.name_suffix.clear();
     }
     if (!note_conflict()) return end(too_many_conflicts());
+    paid_bytes = 0;  // the lost commit is in the log of the store, and a sender can lose on purpose
     run_in_turn();
   }
 
