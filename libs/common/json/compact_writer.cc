@@ -165,7 +165,9 @@ std::string write_start(const Value& value, std::size_t max_bytes) {
   std::string out;
   append_start(value, max_bytes, out);
   if (out.size() <= max_bytes) return out;
-  return std::string(utf8_start(out, max_bytes)) + "...";
+  out.resize(utf8_start(out, max_bytes).size());
+  out += "...";
+  return out;
 }
 
 std::string write(const Value& value) {
