@@ -522,12 +522,6 @@ bool NodePortShare::denies(const std::string& claim) {
   return false;
 }
 
-// Namespaces share a fixed number of guards, so that a guard never has to be deleted.
-std::string NodePortShare::guard_claim() const {
-  constexpr std::uint32_t kGuards = 1024;
-  return "nodeport-share/" + std::to_string(fnv1a_32(ns_) % kGuards);
-}
-
 std::set<std::int64_t> NodePortShare::reserved_ports_of_namespace() const {
   std::set<std::int64_t> numbers;
   for (std::int64_t number = first_; number <= last_; ++number) {

@@ -48,7 +48,7 @@ class NodePortShare {
   // Two writes that count at the same time would both find room. So a write that has taken reserved ports
   // must change the key of guard_claim(), on the condition that it has not changed since before the count.
   bool has_taken_reserved() const { return has_taken_reserved_; }
-  std::string guard_claim() const;
+  static std::string guard_claim(const std::string& ns) { return "nodeport-share/" + ns; }
 
  private:
   std::set<std::int64_t> reserved_ports_of_namespace() const;

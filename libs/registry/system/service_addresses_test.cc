@@ -177,3 +177,14 @@ TEST_CASE("the address of the name server is kept for the namespace kube-system"
     cluster.json("DELETE", system + "/" + name, 200);
   }
 }
+
+TEST_CASE("each namespace has its own guard for reserved node ports, until it is deleted") {
+  Cluster cluster;
+  cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"shop"}})");
+  cluster.json(
+      "POST", "/api/v1/namespaces/shop/services", 201,
+      R"({"metadata":{"name":"a"},"spec":{"type":"NodePort","ports":[{"port":80,"nodePort":32700}]}})");
+  CHECK(cluster.store->get("/claims/nodeport-share/shop").ok());
+  cluster.json("DELETE", "/api/v1/namespaces/shop", 200);
+  CHECK(cluster.store->count("/claims/nodeport-share/") == 0);
+}

@@ -71,7 +71,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
     return found.ok() ? std::string((*found)->value) : std::string();
   };
   NodePortShare share(*attempt.call.context().settings, operation.ns, operation.name, owner);
-  const std::string guard = claim_key(share.guard_claim());
+  const std::string guard = claim_key(NodePortShare::guard_claim(operation.ns));
   const Result<store::EntryPtr> guard_before = attempt.call.store().get(guard);
   const ClaimTaken taken = [&](const std::string& claim) {
     return !owner(claim).empty() || is_reserved_for_another(attempt, claim) || share.denies(claim);

@@ -2,6 +2,7 @@
 
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/system/service_addresses.h"
 
 namespace coxswain::registry {
 namespace {
@@ -68,8 +69,10 @@ void open_namespace(Attempt& attempt) {
 }
 
 void close_namespace(Attempt& attempt) {
-  if (is_namespace(attempt))
-    attempt.txn.ops.push_back({store::Op::Type::kDelete, open_key(attempt.operation.name), {}});
+  if (!is_namespace(attempt)) return;
+  const std::string& name = attempt.operation.name;
+  for (const std::string& key : {open_key(name), claim_key(NodePortShare::guard_claim(name))})
+    attempt.txn.ops.push_back({store::Op::Type::kDelete, key, {}});
 }
 
 api::ApiResult<void> restart_creations(Attempt& attempt) {

@@ -11,7 +11,8 @@ api::ApiResult<void> enter_namespace(Attempt& attempt);
 
 // These run at the commit of a Namespace that is new or being deleted, and do nothing for other kinds. They
 // write or delete the store key that the transaction of each new object in the namespace checks. It is a
-// separate key, because the Namespace itself may change all the time.
+// separate key, because the Namespace itself may change all the time. close_namespace() also deletes the
+// guard of its node ports.
 void open_namespace(Attempt& attempt);
 void close_namespace(Attempt& attempt);
 
