@@ -262,7 +262,8 @@ def test_without_systemd_the_supervisor_runs_the_daemons(m):
 def test_another_machine_joins_and_is_upgraded(m):
     other = m.other
     other.boot()
-    other.sh(f"hostname other; ip link delete eth0; {APT} install docker.io /debs/1.0/{{coxctl,coxswain-node}}_*.deb")
+    other.sh(f"hostname other; {APT} install docker.io /debs/1.0/{{coxctl,coxswain-node}}_*.deb")
+    other.sh("ip link delete eth0")  # a bare Debian gets `ip` only with the packages
     run("nsenter", "--net", "--target", m.pid, "ip", "link", "set", "nowhere", "netns", other.pid)
     other.sh("ip address add 192.0.2.11/24 dev nowhere; ip link set nowhere up; ip route add default via 192.0.2.1")
     other.sh(re.search(r"echo .*", m.sh("coxctl node token")).group().replace("sudo ", "") + " --boot")
