@@ -100,8 +100,8 @@ void Premises::add_rules(const UserInfo& user, std::string_view ns) {
 
 void Premises::add_room() {
   const store::StoreHealth health = store::health_of(store_);
-  // The shares of namespaces are not checked in a full store, so the room that is freed meanwhile is not for
-  // this transaction.
+  // A full store does not check the shares of namespaces. So the transaction must run again if an
+  // administrator frees room meanwhile.
   if (health.data_bytes >= health.max_data_bytes)
     return add("full", [this, most = health.max_data_bytes] {
       return std::uint64_t{store::health_of(store_).data_bytes >= most};

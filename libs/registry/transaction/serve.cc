@@ -165,8 +165,8 @@ class Transaction : public std::enable_shared_from_this<Transaction> {
     go_on();
   }
 
-  // A commit goes into the log of the store even if it loses. Its deletions and small objects were free so
-  // far.
+  // A commit goes into the log of the store even if it loses. So the sender pays for all of its bytes,
+  // including the deletions and small objects that a single request gets for free.
   void pay() {
     has_paid_ = true;
     const api::ApiResult<WritePause> pause = charge_stored_bytes(*call_, staged_->bytes());
@@ -331,7 +331,7 @@ void handle_transaction(const CallPtr& call) {
         json::Value::object({{"maxRequests", kMostRequestsOfTransaction}, {"maxBytes", kMostBodyBytes}}));
   if (request.method != "POST")
     return respond_status(call, api::Status(405, "MethodNotAllowed", "use POST for this endpoint"));
-  // They need none, and some of their limits count only committed objects.
+  // Nodes need no transactions, and their limit of certificate requests counts only committed objects.
   if (is_node_or_joining(call->user) || payer_of_call(*call).rank == http::Rank::kNode)
     return respond_status(
         call, api::Status(403, "Forbidden",

@@ -251,7 +251,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   // After a pause, an attempt pays only if the object has grown meanwhile. The beginning of a deletion and
-  // the removal are free, because each object has only one of each.
+  // the removal are free, even after a lost commit, so that no race can prevent a deletion.
   api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
     const std::size_t bytes = attempt.txn.ops.front().value.size();
     paid_bytes = std::max(paid_bytes, call->core.write_pacer->free_bytes(call->core.clock.now_ms()));
