@@ -1,9 +1,13 @@
 #include "cli/change_cause.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace coxswain::cli {
 namespace {
 
 constexpr std::string_view kHidden = "CLASSIFIED";
+constexpr std::string_view kSecretFlags[] = {"--token", "--username", "--password"};
 
 // A URL may have a password before its host, and a token in its query.
 void hide_in_url(std::string& word) {
@@ -17,16 +21,19 @@ void hide_in_url(std::string& word) {
 
 }  // namespace
 
-std::string make_change_cause(const std::string& command, const std::vector<std::string>& words,
-                              const GlobalOptions& global) {
+std::string make_change_cause(const std::string& command, const std::vector<std::string>& words) {
   if (command == "coxctl patch") return command;  // the patch may have the values of a Secret
   std::string line = "coxctl";
+  bool follows_secret_flag = false;
   for (std::string word : words) {
-    if (word == "--what-if") continue;  // it must show what the command without it would write
-    for (const std::string& secret : {global.token, global.username, global.password}) {
-      if (!secret.empty() && (word == secret || (word.starts_with("--") && word.ends_with("=" + secret))))
-        word.replace(word.size() - secret.size(), word.npos, kHidden);
-    }
+    const std::size_t equals = word.find('=');
+    const bool is_secret_flag = std::ranges::contains(kSecretFlags, word.substr(0, equals));
+    if (std::exchange(follows_secret_flag, is_secret_flag && equals == word.npos))
+      word = kHidden;
+    else if (is_secret_flag && equals != word.npos)
+      word.replace(equals + 1, word.npos, kHidden);
+    else if (word == "--what-if")
+      continue;  // it must show what the command without it would write
     hide_in_url(word);
     line += " " + word;
   }

@@ -59,7 +59,7 @@ int run_program(const std::vector<std::string>& words) {
   const flags::Parsed parsed = parse(syntax, words);
   std::vector<std::string> names;
   const Command& command = chosen_command(program, parsed, names);
-  own_change_cause() = make_change_cause(parsed.command(), words, global);
+  own_change_cause() = make_change_cause(parsed.command(), words);
   ui::take_secrets_from_parent(global);
   using Outcome = flags::Parsed::Outcome;
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);

@@ -77,9 +77,11 @@ int edit_last_applied(const GlobalOptions& global, LastAppliedOptions& options) 
     if (objects.back().is_null()) return fail_without_annotation(item);
   }
   const SaveEdit save = [&](std::size_t i, const json::Value& before,
-                            const json::Value& after) -> api::ApiResult<void> {
-    if (before != after)
+                            json::Value after) -> api::ApiResult<void> {
+    if (before != after) {
+      change->record(after);
       COX_RETURN_IF_ERROR(write_last_applied(*change, *selected->api, selected->items[i], after));
+    }
     change->report(after, before == after ? "skipped" : "edited");
     return {};
   };
@@ -96,7 +98,7 @@ std::vector<Command> last_applied_commands() {
            .summary = "Edit the configuration that was last applied, without changing the object",
            .arguments =
                joined({selection_arguments(edit->selection, kByName | kByFile), edit_arguments(edit->edit),
-                       change_arguments(edit->change, kFieldManagerFlag | kValidateFlag),
+                       change_arguments(edit->change, kFieldManagerFlag | kValidateFlag | kRecordFlag),
                        output_arguments(edit->output)}),
            .run = [edit](const GlobalOptions& global) { return edit_last_applied(global, *edit); }},
           {.name = "set-last-applied",

@@ -12,6 +12,8 @@ k annotate deploy/web a=b --record && cause deploy/web
 KUBE_EDITOR='sed -i s/a:.c/a:\ d/' k edit deploy/web --record && cause deploy/web
 k set resources deploy/web --limits=cpu=1 --record && cause deploy/web
 k apply -f web.yaml --record && cause deploy/web
+KUBE_EDITOR='sed -i s/replicas:.1/replicas:\ 4/' k apply edit-last-applied deploy/web --record
+"$KUBECTL" apply view-last-applied deploy/web | grep -c 'replicas: 4\|change-cause'
 k expose deploy/web --port=80 --record && cause service/web
 k autoscale deploy/web --max=3 --record && cause hpa/web
 
