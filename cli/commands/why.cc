@@ -143,11 +143,14 @@ int run_why(const GlobalOptions& global, const WhyOptions& options) {
       options.target.size() == 1 ? split(options.target[0], '/') : options.target;
   if (!words.empty() && (words.size() != 2 || words[0].empty() || words[1].empty()))
     return fail_usage("name one object, for example deployment/web, or none to examine the whole namespace");
+  if (!words.empty() && global.all_namespaces)
+    return fail_usage("-A examines the whole cluster: leave out either -A or the object");
   words.resize(2);
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
+  const std::string ns = global.all_namespaces ? "" : session->ns;
   const auto answer =
-      ask_insight(*session, "why", {{"kind", words[0]}, {"name", words[1]}, {"namespace", session->ns}});
+      ask_insight(*session, "why", {{"kind", words[0]}, {"name", words[1]}, {"namespace", ns}});
   if (!answer.ok()) return fail_with_hint(*session, words[0], words[1], answer.error());
   if (options.output == "json") {
     put(pretty_json(*answer) + "\n");
@@ -159,8 +162,7 @@ int run_why(const GlobalOptions& global, const WhyOptions& options) {
   int logs_left = 3;
   for (const json::Value& finding : json::list_at(*answer, "findings")) {
     const bool shows_log = json::object_at(finding, "log") != nullptr && logs_left-- > 0;
-    out += card_of(finding, shows_log ? last_output(*session->api, finding) : "", session->ns,
-                   cluster_flags(global));
+    out += card_of(finding, shows_log ? last_output(*session->api, finding) : "", ns, cluster_flags(global));
   }
   const std::vector<std::string> notes = json::strings_in(json::list_at(*answer, "notes"));
   if (!notes.empty()) out += "\n";
@@ -177,11 +179,13 @@ Command why_command() {
           .summary = "Explain why something is pending, failing, unreachable or stuck, and what to do next",
           .examples =
               "Examples:\n  coxctl why deployment/web\n  coxctl why service shop -n shop\n"
-              "  coxctl why                 # everything that is wrong in the namespace",
+              "  coxctl why                 # everything that is wrong in the namespace\n"
+              "  coxctl why -A              # ... and in the whole cluster, including its nodes and webhooks",
           .arguments = {{"target", &o->target, "TYPE/NAME or TYPE NAME", {.offer = Offer::kObjects}},
                         {"-o,--output", &o->output, "Print the answer for programs", {.one_of = {"json"}}},
                         colour_argument()},
-          .run = [o](const GlobalOptions& global) { return run_why(global, *o); }};
+          .run = [o](const GlobalOptions& global) { return run_why(global, *o); },
+          .all_namespaces = true};
 }
 
 }  // namespace coxswain::cli

@@ -34,10 +34,25 @@ void visit_elements(std::string_view list, const Visit& visit) {
   }
 }
 
-// Most pods of a large workload are ready, and need not be parsed.
+// Whether the object has true conditions of exactly these types.
+bool has_only_conditions(const Item& object, std::initializer_list<std::string_view> types) {
+  std::vector<std::string_view> found;
+  visit_elements(object.part("status.conditions"), [&](const Item& one) {
+    if (one.string("status") == "True") found.push_back(one.string("type"));
+  });
+  return std::ranges::is_permutation(types, found);
+}
+
+// Most pods of a large workload are ready, and need not be parsed. Neither must thousands of healthy nodes,
+// or definitions, which are large.
 bool is_plainly_healthy(const Item& object, std::int64_t now_ms) {
   const std::string_view kind = object.string("kind");
   if (object.is_deleted()) return false;
+  if (kind == "Node")
+    return has_only_conditions(object, {"Ready"}) && object.part("spec.unschedulable") != "true";
+  if (kind == "CustomResourceDefinition")
+    return has_only_conditions(object, {"NamesAccepted", "Established"}) &&
+           object.string("spec.conversion.strategy") != "Webhook";
   if (object.brief.empty()) return !has_own_rule(kind) && object.part("status.conditions").empty();
   if (!object.is_ready_pod()) return object.string("status.phase") == "Succeeded";
   bool has_trouble = has(object.brief, "PodResizePending");

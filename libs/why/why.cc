@@ -52,25 +52,44 @@ bool belongs_to_workload(Inquiry& q, const std::string& ns, std::string_view own
   return owner != nullptr && text(*owner, "metadata.uid") == first.string("uid");
 }
 
-void check_content(Inquiry& q, const std::string& ns) {
-  Strings resources = q.source.namespaced_resources(), hidden;
-  const auto rank = [](const std::string& resource) {
-    return std::ranges::find_if(kRules, [&](const auto& rule) { return rule.resource == resource; });
-  };
-  std::ranges::sort(resources, {}, [&](const std::string& resource) {
-    return std::pair(rank(resource), std::string_view(resource));
+const Rule* rule_of(const std::string& resource) {
+  return std::ranges::find(kRules, resource, &Rule::resource);
+}
+
+// The resources of a namespace, or of the cluster if `ns` is empty. An answer may be cut short, so those
+// come first whose faults affect all namespaces.
+Strings resources_in_order(Inquiry& q, const std::string& ns) {
+  Strings namespaced = q.source.namespaced_resources(), all;
+  std::erase_if(namespaced, [](const auto& name) { return name.starts_with("events") || name == "secrets"; });
+  std::ranges::sort(namespaced, {}, [](const std::string& resource) {
+    return std::pair(rule_of(resource), std::string_view(resource));
   });
-  for (const std::string& resource : resources) {
-    if (resource.starts_with("events") || resource == "secrets") continue;
+  if (!ns.empty()) return namespaced;
+  for (const Rule& rule : kRules) {
+    if (!std::ranges::contains(namespaced, rule.resource)) all.emplace_back(rule.resource);
+  }
+  all.push_back("namespaces");
+  all.append_range(namespaced);
+  return all;
+}
+
+void check_content(Inquiry& q, const std::string& ns) {
+  Strings hidden;
+  for (const std::string& resource : resources_in_order(q, ns)) {
     if (!q.may_list(resource, ns)) {
-      if (rank(resource) != std::end(kRules)) hidden.push_back(resource);
+      if (rule_of(resource) != std::end(kRules)) hidden.push_back(resource);
       continue;
     }
     Items objects = q.list(resource, ns);
-    TextViewMap<bool> by_owners;
+    TextViewMap<bool> by_owners;  // of one namespace; the list is sorted by namespace
+    std::string home = ns;
     std::erase_if(objects, [&](const Item* object) {
+      if (ns.empty() && object->string("metadata.namespace") != home) {
+        home = object->string("metadata.namespace");
+        by_owners = {};
+      }
       const auto [known, is_new] = by_owners.try_emplace(object->part("metadata.ownerReferences"));
-      if (is_new) known->second = belongs_to_workload(q, ns, known->first);
+      if (is_new) known->second = belongs_to_workload(q, home, known->first);
       return known->second && !object->is_deleted();
     });
     q.examine_all(objects);
@@ -135,6 +154,12 @@ Value explain_namespace(const std::string& ns, Source& source, std::int64_t now_
   const bool counts_pods = q.findings.empty() && q.may_list("pods", ns);
   return q.answer("Namespace " + ns,
                   counts_pods ? "it has " + counted(std::ssize(q.list("pods", ns)), "pod") : "");
+}
+
+Value explain_cluster(Source& source, std::int64_t now_unix_ms) {
+  Inquiry q(source, now_unix_ms);
+  check_content(q, "");
+  return q.answer("The cluster", "");
 }
 
 }  // namespace coxswain::why

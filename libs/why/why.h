@@ -42,8 +42,9 @@ class Source {
   virtual bool is_out_of_time() = 0;
 };
 
-// Both return the members of the answer: status, summary, findings and notes.
+// These return the members of the answer: status, summary, findings and notes.
 json::Value explain(const json::Value& object, Source& source, std::int64_t now_unix_ms);
 json::Value explain_namespace(const std::string& ns, Source& source, std::int64_t now_unix_ms);
+json::Value explain_cluster(Source& source, std::int64_t now_unix_ms);
 
 }  // namespace coxswain::why

@@ -2,12 +2,14 @@
 //
 //   let NAME TEXT       from here on, $NAME stands for the text. common.cases has those that all files share.
 //   case TITLE          begins a case, in a cluster without objects
-//   Kind name YAML      adds or replaces an object in the namespace "ns". Its uid is its name. `owner:
-//   Kind/name` is its controller. warn name Reason M  adds a Warning event with the message M, about the
-//   container c of that object hide RESOURCE       the caller may not read it; "RESOURCE/" hides only the
-//   list of all namespaces why Kind name = R   asks, and expects these reasons in this order. "R*2" is a
-//   finding about two objects. says TEXT, omits TEXT   the last answer has this text in one of its strings,
-//   or in none
+//   Kind name YAML      adds or replaces an object in the namespace "ns". Its uid is its name, and
+//                       `owner: Kind/name` is its controller.
+//   warn name Reason M  adds a Warning event with the message M, about the container c of that object
+//   hide RESOURCE       the caller may not read it; "RESOURCE/" hides only the list of all namespaces
+//   why Kind name = R   asks, and expects these reasons in this order. "R*2" is a finding about two objects.
+//   why the cluster = R asks about everything
+//   says TEXT           the last answer has this text in one of its strings
+//   omits TEXT          the last answer has this text in none of its strings
 //
 // It is 2027-01-01T01:00:00Z. The history has the deletion of each name that begins with "deleted".
 #include "libs/why/why.h"
@@ -187,7 +189,8 @@ TEST_CASE("The rules give the answers of the cases") {
                                  {"involvedObject",
                                   Value::object({{"uid", name}, {"fieldPath", "spec.containers{c}"}})}}));
     } else if (word == "why") {
-      const Value answer = explain(cluster.by_title.at(name + " " + reason), cluster, kNowMs);
+      const Value answer = name == "the" ? explain_cluster(cluster, kNowMs)
+                                         : explain(cluster.by_title.at(name + " " + reason), cluster, kNowMs);
       said = all_texts(answer);
       INFO(said);
       CHECK("= " + reasons_of(answer) == line);

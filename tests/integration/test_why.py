@@ -114,6 +114,20 @@ def test_a_caller_learns_only_what_it_may_read(s):
     why(s, "pod/", status=400)
 
 
+def test_the_whole_cluster_is_examined_as_far_as_the_caller_may_read_it(s):
+    equal(shell(s, "coxctl why -A"), "The cluster is healthy.\n", "a new cluster")
+    add_node(s, "resting", "2", unschedulable=True)
+    for ns in ("shop", "private"):
+        created(s, "/api/v1/namespaces", {"metadata": {"name": ns}})
+        created(s, f"/api/v1/namespaces/{ns}/services", {"metadata": {"name": "web"}, "spec": {"selector": {"a": "b"}, "ports": [{"port": 80}]}})
+    answer = shell(s, "coxctl why -A")
+    check(all(part in answer for part in ("service/web in shop", "service/web in private", "node/resting")), answer)
+    ann = user(s, "ann", {"apiGroups": [""], "resources": ["nodes"], "verbs": ["list"]})
+    limited = s.call("GET", "/insight/v1/why", context=ann).json()
+    equal([one["reason"] for one in limited["findings"]], ["Cordoned"], "the findings for a user who may list only nodes")
+    check("private" not in str(limited) and "You may not list" in str(limited["notes"]), limited)
+
+
 def test_refusals_name_who_refuses(s):
     with daemons(s, "controller-manager"):
         deploy(s, "account", pod_spec(serviceAccountName="robot"), kind="statefulsets")

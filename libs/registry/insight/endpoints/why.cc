@@ -1,5 +1,5 @@
-// why: what is wrong with an object or a namespace. The rules are in libs/why; this file lets them read as
-// the caller.
+// why: what is wrong with an object, a namespace or the cluster. The rules are in libs/why; this file lets
+// them read as the caller.
 #include "libs/why/why.h"
 
 #include <algorithm>
@@ -101,16 +101,17 @@ class CallersObjects : public why::Source {
   Entries held_;
 };
 
-api::ApiResult<json::Value> answer_why(const Request& request) {
+api::ApiResult<json::Value> explain_subject(const Request& request) {
   Reader& reader = request.reader;
   std::string kind_name = request.query.text("kind"), name = request.query.text("name");
   const std::string ns = request.query.text("namespace");
-  if (kind_name.empty() != name.empty() || (name.empty() && ns.empty()))
-    return api::bad_request("give `kind` and `name` of an object, or only a `namespace`");
+  if (kind_name.empty() != name.empty())
+    return api::bad_request("give both `kind` and `name` of an object, or neither");
+  CallersObjects objects(request);
+  if (name.empty() && ns.empty()) return why::explain_cluster(objects, request.now_unix_ms);
   if (name.empty()) name = ns;
   COX_ASSIGN_OR_RETURN(const Kind* kind, reader.kind_named(kind_name.empty() ? "namespaces" : kind_name));
   const api::ApiResult<store::EntryPtr> entry = reader.get(*kind, ns, name);
-  CallersObjects objects(request);
   json::Value answer;
   if (entry.ok()) {
     COX_ASSIGN_OR_RETURN(const json::Value object, decode_stored(**entry));
@@ -122,9 +123,14 @@ api::ApiResult<json::Value> answer_why(const Request& request) {
     return entry.error();
   }
   answer.set("object", reference_to(*kind, ns, name));
+  return answer;
+}
+
+api::ApiResult<json::Value> answer_why(const Request& request) {
+  COX_ASSIGN_OR_RETURN(json::Value answer, explain_subject(request));
   for (json::Value& finding : answer["findings"].as_array()) {
     json::Value& object = finding["object"];
-    if (const Kind* its = reader.kind_of(object.get_string("apiVersion"), object.get_string("kind")))
+    if (const Kind* its = request.reader.kind_of(object.get_string("apiVersion"), object.get_string("kind")))
       object.set("resource", name_of_kind(*its));
   }
   return answer;
@@ -142,7 +148,8 @@ Endpoint make_why() {
                      text_parameter("name", "The name of the object."),
                      text_parameter(
                          "namespace",
-                         "The namespace of the object. Without an object, everything in it is examined.")},
+                         "The namespace of the object. Without an object, everything in it is examined. "
+                         "Without both, the whole cluster is.")},
       .answer = answer_why};
 }
 
