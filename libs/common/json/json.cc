@@ -334,12 +334,27 @@ std::string without_low_surrogates(std::string_view text) {
   return out;
 }
 
+// JavaScript writes a lone "\ud83d" for a text that was cut inside an emoji. RapidJSON refuses that, and Go
+// reads it as U+FFFD.
+std::string without_lone_high_surrogates(std::string_view text) {
+  const auto is_escape = [text](std::size_t at, std::string_view second_digits) {
+    return at + 6 <= text.size() && text.substr(at, 2) == "\\u" && (text[at + 2] | 0x20) == 'd' &&
+           second_digits.contains(text[at + 3]) &&
+           text.substr(at + 4, 2).find_first_not_of("0123456789abcdefABCDEF") == text.npos;
+  };
+  std::string out(text);
+  for (std::size_t at = text.find('\\'); at != text.npos; at = text.find('\\', at + 2)) {
+    if (is_escape(at, "89abAB") && !is_escape(at + 6, "cdefCDEF")) out.replace(at, 6, "\\ufffd");
+  }
+  return out;
+}
+
 // Builds a Value from RapidJSON's SAX events. Each value is constructed in place. An open container does not
 // move, because its parent grows only after it is closed.
 class Builder {
  public:
-  Builder(std::string_view text, const ParseOptions& options)
-      : options_(options), sizes_(text), has_unicode_escapes_(text.contains("\\u")) {
+  Builder(std::string_view text, bool has_unicode_escapes, const ParseOptions& options)
+      : options_(options), sizes_(text), has_unicode_escapes_(has_unicode_escapes) {
     stack_.reserve(kUsualDepth);
   }
 
@@ -588,11 +603,14 @@ Result<Value> parse(std::string_view text, const ParseOptions& options) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // byte order mark
   // Unpaired low surrogates are tolerated, because earlier releases stored objects that contain them.
   const bool is_valid = is_utf8(text);
-  const std::string repaired = is_valid ? std::string() : without_low_surrogates(text);
-  if (!is_valid) text = repaired;
+  std::string repaired;
+  if (!is_valid) text = repaired = without_low_surrogates(text);
+  const bool has_unicode_escapes = text.contains("\\u");
+  if (has_unicode_escapes && (text.contains("\\ud") || text.contains("\\uD")))
+    text = repaired = without_lone_high_surrogates(text);
   rapidjson::MemoryStream stream(text.data(), text.size());
   rapidjson::Reader reader;
-  Builder builder(text, options);
+  Builder builder(text, has_unicode_escapes, options);
   // Checking the whole text is much faster than the parser's check of each character. The parser checks only
   // an invalid text, to report the position of the wrong byte.
   const rapidjson::ParseResult result =

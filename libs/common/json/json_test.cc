@@ -32,6 +32,16 @@ TEST_CASE("a lone low surrogate becomes the replacement character") {
   CHECK(json::parse(R"("\ud7ff\ud83d\ude00")").value().as_string() == "\ud7ff\U0001f600");
 }
 
+TEST_CASE("a lone high surrogate becomes the replacement character") {
+  const std::pair<const char*, const char*> rows[] = {{R"("a\ud83d")", "a\ufffd"},
+                                                      {R"("\uD800x")", "\ufffdx"},
+                                                      {R"("\ud83d\ud83d\uDE00")", "\ufffd\U0001f600"},
+                                                      {R"("\udbff\u0041\udbff\n")", "\ufffdA\ufffd\n"},
+                                                      {R"("\\ud800\\\ud800")", "\\ud800\\\ufffd"}};
+  for (const auto& [text, wanted] : rows) CHECK(json::parse(text).value_or("refused").as_string() == wanted);
+  for (const char* text : {R"("\ud8zz")", R"("\ud800\udczz")", R"("\ud800\)"}) CHECK(!json::parse(text).ok());
+}
+
 TEST_CASE("a tiny number becomes zero, and a huge one is refused") {
   const std::pair<std::string, const char*> rows[] = {{"1.00000000000000000000000000000001e-350", "0.0"},
                                                       {"0." + std::string(400, '0') + "1", "0.0"},
