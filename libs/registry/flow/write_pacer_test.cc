@@ -43,13 +43,28 @@ TEST_CASE("a large write pays for each commit that it loses") {
     }
     std::atomic<int> losses_left = 24;
   };
+  const std::string pods = "/api/v1/namespaces/default/pods",
+                    budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
+                    merge = "application/merge-patch+json";
+  const std::string pod = R"({"metadata":{"name":"large"},"spec":{"nodeName":"n","containers":[{"name":"c",
+      "image":"i","args":[")" +
+                          std::string(1'000'000, 'x') + R"("]}]}})";
   Cluster cluster;
+  http::Request request = make_request("POST", pods, pod);
+  SECTION("a creation") {}
+  SECTION("an eviction") {
+    cluster.json("POST", pods, 201, pod);
+    cluster.json("PATCH", pods + "/large/status", 200,
+                 R"({"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}})", merge);
+    cluster.json("POST", budgets, 201,
+                 R"({"metadata":{"name":"b"},"spec":{"minAvailable":0,"selector":{}}})");
+    cluster.json("PATCH", budgets + "/b/status", 200,
+                 R"({"status":{"observedGeneration":1,"disruptionsAllowed":1}})", merge);
+    request = make_request("POST", pods + "/large/eviction", "{}");
+  }
   Contested contested(*cluster.store);
   Registry registry(contested, {.authenticate = false, .authorize = false});
   REQUIRE(registry.bootstrap().ok());
-  http::Request request =
-      make_request("POST", "/api/v1/namespaces/default/configmaps",
-                   R"({"metadata":{"name":"large"},"data":{"a":")" + std::string(1'000'000, 'x') + R"("}})");
   request.headers.emplace_back("Impersonate-User", "tenant");
   const auto exchange = std::make_shared<LocalExchange>(std::move(request));
   const auto began = std::chrono::steady_clock::now();

@@ -251,11 +251,13 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   // After a pause, an attempt pays only if the object has grown meanwhile. The beginning of a deletion and
-  // the removal are free, even after a lost commit, so that no race can prevent a deletion.
+  // the removal are free, even after a lost commit, so that no race can prevent a deletion. But an eviction
+  // pays if it charges a budget, because its sender can make it lose again and again.
   api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
     const std::size_t bytes = attempt.txn.ops.front().value.size();
     paid_bytes = std::max(paid_bytes, call->core.write_pacer->free_bytes(call->core.clock.now_ms()));
-    if (bytes <= paid_bytes || attempt.removes || attempt.begins_deletion) return WritePause();
+    const bool is_free = (attempt.removes || attempt.begins_deletion) && !attempt.changes_others;
+    if (bytes <= paid_bytes || is_free) return WritePause();
     const std::size_t unpaid = bytes - paid_bytes;
     // With this margin, a write does not queue up again because another one has added a few bytes.
     paid_bytes = bytes + WritePacer::kFreeBytes;
