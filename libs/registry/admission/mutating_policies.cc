@@ -86,10 +86,15 @@ api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const I
       PolicyRun(work, request, *invocation.version, *invocation.compiled, invocation.params).matches();
   if (!matches.ok()) return failed(matches.error().message, "Invalid");
   if (!*matches) return {};
+  // As in Kubernetes, a mistyped field of a built-in kind is an error, and one of a custom kind is pruned.
+  const FieldValidation validation =
+      custom_kind(*invocation.version->resource) == nullptr || !request.body.kind.empty()
+          ? FieldValidation::kStrict
+          : FieldValidation::kIgnore;
   for (std::size_t i = 0; i < invocation.compiled->mutations.size() && !work.starts_again; ++i) {
     const Result<json::Value> object = mutated(work, request, invocation, i);
     COX_RETURN_IF_ERROR(object.ok() ? change_object(request, *invocation.version, *object,
-                                                    invocation.compiled->names_managers)
+                                                    invocation.compiled->names_managers, validation)
                                     : failed(object.error().message, "Invalid"));
   }
   end_turn(request, key);

@@ -39,7 +39,7 @@ api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionR
       with_managers(object_as(request, version), needs_managers ? request.managers : ""));
   if (!patched.ok())
     return api::internal_error("the patch of " + who + " does not apply: " + patched.error().message);
-  return change_object(request, version, *patched, needs_managers);
+  return change_object(request, version, *patched, needs_managers, FieldValidation::kIgnore);
 }
 
 // Sets the audit annotation of Kubernetes for one call. `index` counts the webhooks of all configurations.

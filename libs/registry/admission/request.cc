@@ -46,12 +46,15 @@ json::Value name_of(const api::schema::Resource& resource) {
       {{"group", resource.group}, {"version", resource.version}, {"resource", resource.plural}});
 }
 
-api::ApiResult<json::Value> checked_body(const AdmissionRequest::Body& body, json::Value wanted) {
+api::ApiResult<json::Value> checked_body(const AdmissionRequest::Body& body, json::Value wanted,
+                                         FieldValidation validation) {
   const api::schema::Type* type = type_of_body(body);
   if (type == nullptr || wanted.get_string("kind") != body.kind)
     return api::bad_request("the object must stay a " + std::string(body.kind));
   std::vector<std::string> unknown;
   prune_unknown(*type, wanted, unknown);
+  if (validation == FieldValidation::kStrict && !unknown.empty())
+    return api::bad_request("strict decoding error: unknown field \"" + unknown.front() + "\"");
   Causes wrong;
   check_schema(*type, wanted, wrong);
   if (!wrong.empty()) return api::bad_request(wrong.front().message);
@@ -60,14 +63,13 @@ api::ApiResult<json::Value> checked_body(const AdmissionRequest::Body& body, jso
 
 // An object from a webhook passes the same checks as one from a client.
 api::ApiResult<json::Value> checked(const AdmissionRequest& request, const CatalogueEntry& version,
-                                    const json::Value& wanted) {
+                                    const json::Value& wanted, FieldValidation validation) {
   const std::string text = json::write(wanted);
   if (text.size() > kMostObjectBytes) return api::request_too_large("the object has more than 3 MiB");
-  if (!request.body.kind.empty()) return checked_body(request.body, wanted);
+  if (!request.body.kind.empty()) return checked_body(request.body, wanted, validation);
   const api::schema::Resource& resource = *version.resource;
-  COX_ASSIGN_OR_RETURN(json::Value object,
-                       decode_object(resource, text, BodyType::kJson, FieldValidation::kIgnore, nullptr,
-                                     kMaxDefaultBytesWithStatus, Nulls::kKept));
+  COX_ASSIGN_OR_RETURN(json::Value object, decode_object(resource, text, BodyType::kJson, validation, nullptr,
+                                                         kMaxDefaultBytesWithStatus, Nulls::kKept));
   if (json::Value& metadata = object["metadata"]; !metadata.is_object()) metadata = json::Value::object();
   apply_defaults(resource, *version.strategy, object);
   add_zero_structs(*resource.type, object);
@@ -144,8 +146,8 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
 }
 
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
-                                   const json::Value& wanted, bool had_managers) {
-  api::ApiResult<json::Value> object = checked(request, version, wanted);
+                                   const json::Value& wanted, bool had_managers, FieldValidation validation) {
+  api::ApiResult<json::Value> object = checked(request, version, wanted, validation);
   if (!object.ok()) return api::internal_error(object.error().message);
   const bool has_new_managers =
       had_managers && request.body.kind.empty() && take_managers(request, (*object)["metadata"]);
@@ -154,7 +156,7 @@ api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEnt
   if (needs_conversion_webhook(request, version)) {
     COX_ASSIGN_OR_RETURN(const json::Value back, request.convert(*request.entry, *object));
     request.converted.emplace(&version, *std::move(object));  // saves a call for the next plugin
-    object = checked(request, *request.entry, back);
+    object = checked(request, *request.entry, back, FieldValidation::kIgnore);
     if (!object.ok()) return api::internal_error(object.error().message);
     request.changed = *std::move(object);
   } else {

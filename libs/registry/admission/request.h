@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "libs/registry/catalogue/catalogue.h"
+#include "libs/registry/documents/incoming_object.h"
 
 namespace coxswain::registry {
 
@@ -84,11 +85,11 @@ json::Value with_managers(json::Value object, std::string_view managers);
 // The AdmissionRequest of admission.k8s.io/v1, without `uid`, `object` and `oldObject`.
 json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version);
 
-// Replaces the object by `wanted`, which was made from object_as(). Drops unknown fields and fills in
-// defaults. 500: it is not a valid object of the kind. If `wanted` was made from with_managers(), its
-// managedFields replace those of the request, unless they are malformed.
+// Replaces the object by `wanted`, which was made from object_as(). Drops or refuses unknown fields, and
+// fills in defaults. 500: it is not a valid object of the kind. If `wanted` was made from with_managers(),
+// its managedFields replace those of the request, unless they are malformed.
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
-                                   const json::Value& wanted, bool had_managers);
+                                   const json::Value& wanted, bool had_managers, FieldValidation validation);
 
 // Whether a mutating webhook or policy runs in this round. In the second round it runs only with the
 // reinvocationPolicy IfNeeded, and only if the object was changed after its first run. `key` identifies the

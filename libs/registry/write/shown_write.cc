@@ -86,6 +86,16 @@ ShownWrite::ShownWrite(Attempt& attempt, bool is_mutating) : attempt_(attempt) {
                        : operation.action == Action::kUpdate ? "UPDATE"
                                                              : "DELETE";
   request_.dry_run = operation.dry_run;
+  // Validating plugins see the grace period that applies, also if the client has named none.
+  if (!is_mutating && operation.action == Action::kDelete &&
+      attempt.strategy().grace_period_seconds != nullptr) {
+    request_.options = [given = std::move(request_.options), &operation] {
+      json::Value options = given();
+      if (const json::Value* seconds = operation.object.find_path({"metadata", "deletionGracePeriodSeconds"}))
+        options.set("gracePeriodSeconds", *seconds);
+      return options;
+    };
+  }
   request_.is_new = is_mutating && operation.action == Action::kCreate;
   request_.convert = [&attempt](const CatalogueEntry& to, json::Value object) {
     return convert_for_admission(attempt, to, std::move(object));
