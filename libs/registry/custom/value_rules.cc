@@ -179,7 +179,9 @@ class Checker {
   void check(const SchemaNode& node, const json::Value& value, const json::Value* old,
              const DocumentPath& place) {
     if (!spend(1) || (old != nullptr && is_unchanged(node, value, *old))) return;
-    if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(value.type()));
+    // Go reads an integer above the range of int64 as a floating-point number.
+    const json::Type type = value.type() == json::Type::kUint ? json::Type::kDouble : value.type();
+    if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(type));
     if (node.details != nullptr) check_details(node, value, place);
     if (value.is_array()) check_items(node, value, old, place);
     if (value.is_object()) check_members(node, value, old, place);
