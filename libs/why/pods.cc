@@ -228,12 +228,20 @@ void check_preparation(Inquiry& q, const Value& pod, const Value& status) {
     const Value& event = q.warning(pod, reason);
     const bool is_state = text(status, "state.waiting.reason") == reason;
     if (!is_state && (event.is_null() || q.now_ms - time_at(event, "lastTimestamp") > 5 * 60'000)) continue;
-    q.add(Level::kCause, reason, pod,
-          has(reason, "SandBox") ? "The node cannot create the pod's sandbox or network."
-                                 : "A volume of the pod cannot be mounted.")
-        .because(is_state ? text(status, "state.waiting.message") : q.event_text(event))
-        .step("Correct what the message names. The kubelet tries again by itself.",
-              command_on(pod, "describe"));
+    const std::string message = is_state ? text(status, "state.waiting.message") : q.event_text(event);
+    Finding& finding = q.add(Level::kCause, reason, pod,
+                             has(reason, "SandBox") ? "The node cannot create the pod's sandbox or network."
+                                                    : "A volume of the pod cannot be mounted.")
+                           .because(message);
+    if (has(message, "seccomp") && has(message, "errno 524")) {
+      finding.because("The kernel has used up its memory for compiled BPF programs (net.core.bpf_jit_limit).")
+          .step(
+              "Look for a pod on that machine that has installed thousands of socket or seccomp filters, and "
+              "delete it.",
+              command({"get", "pods", "-A", "--field-selector=spec.nodeName=" + text(pod, "spec.nodeName")}));
+    }
+    finding.step("Correct what the message names. The kubelet tries again by itself.",
+                 command_on(pod, "describe"));
     return;
   }
   q.add(Level::kWarning, "Starting", pod,

@@ -9,6 +9,7 @@ from backends import *
 CORE = "/api/v1/namespaces/default"
 MERGE = "application/merge-patch+json"
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
+FLAGS = {"test_an_open_transaction_does_not_keep_its_share_of_the_cluster_ips": ["--service-cluster-ip-range", "10.96.0.0/22"]}
 EDITS_MAPS = {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create", "patch", "delete"]}
 
 
@@ -191,6 +192,16 @@ def test_concurrent_writes_share_the_reserved_node_ports_of_their_namespace(s):
         return create(CORE + "/services", name, spec={"type": "NodePort", "ports": ports})
     intercept(s, "last", lambda _: s.call("POST", CORE + "/services", service("other", 32600)["body"]))
     check("this namespace has 32" in refused(s, [service("held", 32700), create(MAPS, "last")], 422, 0), "the reason")
+
+
+def test_an_open_transaction_does_not_keep_its_share_of_the_cluster_ips(s):
+    def take_the_share(_):
+        while s.call("POST", CORE + "/services", {"metadata": {"generateName": "s"}, "spec": ports}, connection=connection).status == 201:
+            pass
+    ports, connection = {"ports": [{"port": 80}]}, s.connect()
+    intercept(s, "last", take_the_share)
+    held = create(CORE + "/services", "held", spec={"clusterIP": "10.96.0.20", **ports})  # no other Service gets so low an address
+    check("kept for other namespaces" in refused(s, [held, create(MAPS, "last")], 422, 0), "the reason")
 
 
 def test_a_slow_transaction_does_not_backdate_its_objects(s):

@@ -532,6 +532,25 @@ std::set<std::int64_t> NodePortShare::reserved_ports_of_namespace() const {
   return numbers;
 }
 
+std::int64_t count_cluster_ips(const Context& context) {
+  std::vector<Ipv4Range> ranges = cluster_ip_ranges(context);
+  std::ranges::sort(ranges, {},
+                    [](const Ipv4Range& range) { return std::pair(range.network, range.length); });
+  std::int64_t count = 0;
+  const Ipv4Range* outer = nullptr;
+  for (const Ipv4Range& range : ranges) {
+    if (outer != nullptr && outer->contains(range.network)) continue;
+    outer = &range;
+    count += range.size() - 2;
+  }
+  return count;
+}
+
+bool may_take_cluster_ip(std::int64_t all_ips, std::int64_t used_ips, std::int64_t services_of_namespace) {
+  constexpr std::int64_t kLeastSharedIps = 1'000, kExemptServices = 32;
+  return all_ips < kLeastSharedIps || services_of_namespace < std::max(all_ips - used_ips, kExemptServices);
+}
+
 void allocate_service_addresses(const Context& context, const json::Value* old, json::Value& service,
                                 const ClaimTaken& taken, Causes& out) {
   const ClaimTaken taken_or_kept = [&](const std::string& claim) {

@@ -60,6 +60,12 @@ class NodePortShare {
   bool has_taken_reserved_ = false;
 };
 
+// Returns the number of cluster IPs in all ranges.
+std::int64_t count_cluster_ips(const Context& context);
+// A namespace gets another cluster IP only while it has fewer Services than there are free addresses. So it
+// leaves half of them to the others. The first Services of a namespace, and small ranges, are exempt.
+bool may_take_cluster_ip(std::int64_t all_ips, std::int64_t used_ips, std::int64_t services_of_namespace);
+
 // Sets clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy and nodePort. An update keeps the old values of
 // omitted fields, and clears the fields that the new type does not use. Causes use Kubernetes' wording
 // ("provided IP is already allocated").

@@ -178,6 +178,29 @@ TEST_CASE("the address of the name server is kept for the namespace kube-system"
   }
 }
 
+TEST_CASE("a namespace leaves half of the cluster IPs to the others") {
+  Options options;
+  options.settings.service_cluster_ip_range = "10.96.0.0/22";
+  Cluster cluster(options);
+  const auto create = [&](const std::string& path, const std::string& spec) {
+    return cluster.send("POST", path,
+                        R"({"metadata":{"generateName":"s"},"spec":{"ports":[{"port":80}])" + spec + "}}");
+  };
+  int created = 0;
+  while (create(kServices, "")->status() == 201) ++created;
+  CHECK(created == 510);  // of 1,022, beside the Service `kubernetes`
+  CHECK(create(kServices, "")->body().contains("kept for other namespaces"));
+  CHECK(create(kServices, R"(,"clusterIP":"10.96.0.20")")->status() == 422);
+  CHECK(create(kServices, R"(,"clusterIP":"None")")->status() == 201);
+  cluster.json("POST", kServices, 201,
+               R"({"metadata":{"name":"out"},"spec":{"type":"ExternalName","externalName":"a.b"}})");
+  cluster.json("PUT", kServices + "/out", 422,
+               R"({"metadata":{"name":"out"},"spec":{"ports":[{"port":80}]}})");
+  cluster.json("PATCH", kServices + "/kubernetes", 200, R"({"metadata":{"labels":{"a":"b"}}})",
+               "application/merge-patch+json");
+  CHECK(create("/api/v1/namespaces/kube-system/services", "")->status() == 201);
+}
+
 TEST_CASE("each namespace has its own guard for reserved node ports, until it is deleted") {
   Cluster cluster;
   cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"shop"}})");

@@ -110,6 +110,10 @@ void Premises::add_room() {
   add("room", [this, most] { return std::uint64_t{store::health_of(store_).data_bytes <= most}; });
 }
 
+void Premises::add_condition(std::string name, std::function<bool(const store::Store&)> holds) {
+  add(std::move(name), [this, holds = std::move(holds)] { return std::uint64_t{holds(store_)}; });
+}
+
 bool Premises::still_hold() const {
   const std::lock_guard lock(mutex_);
   return !has_changed_ && std::ranges::all_of(premises_, [](const auto& each) {

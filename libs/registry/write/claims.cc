@@ -1,5 +1,6 @@
 #include "libs/registry/write/claims.h"
 
+#include <algorithm>
 #include <string_view>
 #include <vector>
 
@@ -10,6 +11,7 @@
 #include "libs/registry/system/service_addresses.h"
 #include "libs/registry/system/service_cidrs.h"
 #include "libs/registry/transaction/premises.h"
+#include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/companion.h"
 
 namespace coxswain::registry {
@@ -60,6 +62,32 @@ api::ApiResult<void> delete_record(Attempt& attempt, const std::string& key) {
   return {};
 }
 
+bool has_cluster_ip(const json::Value* service) {
+  std::vector<std::string> claims;
+  if (service != nullptr) service_claims(*service, claims);
+  return std::ranges::any_of(claims,
+                             [](const std::string& claim) { return claim.starts_with(kClusterIpClaim); });
+}
+
+// Concurrent writes can exceed the share a little, which leaves enough addresses free.
+void check_cluster_ip_share(const Attempt& attempt, const Context& context, Causes& causes) {
+  const Operation& operation = attempt.operation;
+  if (attempt.call.from_inside || !has_cluster_ip(&operation.object) || has_cluster_ip(operation.old)) return;
+  const auto has_share = [all = count_cluster_ips(context),
+                          services =
+                              key_prefix(attempt.resource(), operation.ns)](const store::Store& store) {
+    return may_take_cluster_ip(all, store.count(claim_key(std::string(kClusterIpClaim))),
+                               store.count(services));
+  };
+  if (Premises* premises = attempt.call.premises())
+    premises->add_condition("cluster IPs " + operation.ns, has_share);
+  if (has_share(attempt.call.store())) return;
+  FieldErrors(causes).forbidden(
+      "spec.clusterIPs",
+      "this namespace has more Services than the cluster has free addresses, and the rest are kept for other "
+      "namespaces; delete Services, or create a ServiceCIDR to add addresses");
+}
+
 }  // namespace
 
 api::ApiResult<void> allocate(Attempt& attempt) {
@@ -82,6 +110,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
   Context context = attempt.call.context();
   context.service_cidrs = cidrs.ready;
   strategy.allocate(context, operation.old, attempt.operation.object, taken, causes);
+  if (causes.empty()) check_cluster_ip_share(attempt, context, causes);
   if (!causes.empty()) return invalid_object(attempt, std::move(causes));
   if (share.has_taken_reserved()) {
     attempt.txn.compares.push_back({guard, guard_before.ok() ? (*guard_before)->mod_revision : 0});
