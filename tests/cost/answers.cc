@@ -56,7 +56,9 @@ void read_admission(json::Value review) {
   registry::AdmissionRequest request;
   request.entry = registry::Catalogue::built_in()->find("", "configmaps");
   request.object = &object;
-  COX_CHECK(registry::change_object(request, *request.entry, *patched, true).ok());
+  COX_CHECK(
+      registry::change_object(request, *request.entry, *patched, true, registry::FieldValidation::kIgnore)
+          .ok());
 }
 
 void read_conversion(json::Value review) {

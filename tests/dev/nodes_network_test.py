@@ -11,7 +11,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 STRANGER, FORGED, NODE, ITS_POD, LOCAL_POD = "192.0.2.1", "10.243.0.99", "10.243.0.2", "10.244.1.5", "10.244.0.5"
-JOINED_POD = "10.244.2.5"
+JOINED_POD, CONTAINER = "10.244.2.5", "172.18.0.2"
 SET_UP = f"""source {ROOT}/tools/dev/nodes.sh
 nodes_network_up
 iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER
@@ -27,10 +27,14 @@ machine lan outside {STRANGER} 192.0.2.10; ip -n lan address add {FORGED}/32 dev
 ip -n lan address add {JOINED_POD}/32 dev outside; ip route add {JOINED_POD} via {STRANGER}
 machine node to-node {NODE} 10.243.0.1; ip -n node address add {ITS_POD}/32 dev to-node
 machine pod to-pod {LOCAL_POD} 10.244.0.1
+ip link add br-0123456789ab up type veth peer name to-container
+ip address add 172.18.0.1/24 dev br-0123456789ab
+machine container to-container {CONTAINER} 172.18.0.1
+iptables -I FORWARD -d {CONTAINER} -j ACCEPT # as Docker does for a port that is published in a new network, even at 127.0.0.1
 echo 1 >/proc/sys/net/ipv4/ip_forward
 for i in all uplink; do echo 0 >/proc/sys/net/ipv4/conf/$i/rp_filter; done
 """
-MACHINES = {STRANGER: "lan", FORGED: "lan", JOINED_POD: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod"}
+MACHINES = {STRANGER: "lan", FORGED: "lan", JOINED_POD: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod", CONTAINER: "container"}
 
 
 def socket_at(address):
@@ -65,9 +69,9 @@ def main():
             return 77
         os.execv(ROOT / "tests/e2e/in-own-machine", ["in-own-machine", sys.executable, __file__, "--inside"])
     subprocess.run(["bash", "-ec", SET_UP], check=True)
-    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (JOINED_POD, ITS_POD), (STRANGER, ITS_POD):  # kube-proxy decides who may reach pods
+    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (JOINED_POD, ITS_POD), (STRANGER, ITS_POD), (STRANGER, CONTAINER):  # kube-proxy decides who may reach pods
         assert arrives(*way, attempts=300), way
-    passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD)] if arrives(*way, attempts=2)]
+    passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD), (NODE, CONTAINER)] if arrives(*way, attempts=2)]
     assert not passed, passed
     assert not forged_flow_is_forwarded()
     return 0

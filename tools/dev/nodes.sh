@@ -17,8 +17,9 @@ nodes_rules() {
   "$@" mangle FORWARD -s $NODES_NETWORK.0/24 ! -i cox+ -j DROP # in `filter`, the kubelet accepts packets for pods first
   # Nodes masquerade the flows that leave the pods' range. After a forged one, a stranger's connection to an extra node would count as a reply.
   "$@" mangle FORWARD -s 10.244.0.0/16 ! -d 10.244.0.0/16 ! -i cox+ -m conntrack --ctstate NEW -j DROP
-  "$@" filter FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
-  "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
+  # In `filter`, Docker puts the rules of each new network first, and they accept packets for the container of a published port.
+  "$@" mangle FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
+  "$@" mangle FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
   "$@" filter FORWARD -o $NODES_BRIDGE -d 10.244.0.0/16 -j ACCEPT # for joined machines; kube-proxy rejects clients outside of the cluster

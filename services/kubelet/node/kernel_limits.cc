@@ -22,6 +22,9 @@ constexpr Limit kLimits[] = {
     {"fs/aio-max-nr", 1'000'000'000},            // all databases on the machine share this limit
     {"fs/pipe-user-pages-soft", 1'000'000'000},  // above this limit, new pipes are small
     {"fs/file-max", 1'000'000'000},
+    // A process can hold three PIDs: its own, and those of the dead leaders of its group and session. The
+    // limits of pods count it once. systemd sets the same value, which is the highest.
+    {"kernel/pid_max", 4'194'304},
     // Orphaned connections, which a process has closed before the peer has read everything. Above this
     // number, the kernel resets such connections of all programs, and their clients lose the end of an
     // answer.

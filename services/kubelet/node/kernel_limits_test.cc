@@ -28,6 +28,8 @@ TEST_CASE("limits that pods share with the node are raised and never lowered") {
   std::ofstream(dir + "/fs/aio-max-nr") << "65536\n";
   std::ofstream(dir + "/fs/pipe-user-pages-soft") << "16384\n";
   std::ofstream(dir + "/fs/file-max") << "9223372036854775807\n";
+  fs::create_directories(dir + "/kernel");
+  std::ofstream(dir + "/kernel/pid_max") << "32768\n";
   CHECK(raise_kernel_limits(dir) == "fs/inotify/max_user_watches");  // this limit's file is missing
   CHECK(read("fs/epoll/max_user_watches") == 1'000'000'000);
   CHECK(read("fs/inotify/max_user_instances") == 2'000'000);
@@ -36,6 +38,7 @@ TEST_CASE("limits that pods share with the node are raised and never lowered") {
   CHECK(read("fs/file-max") == 9'223'372'036'854'775'807);
   CHECK(read("net/ipv4/neigh/default/gc_thresh3") == 65'536);
   CHECK(read("net/ipv4/tcp_max_orphans") == 1'000'000'000);
+  CHECK(read("kernel/pid_max") == 4'194'304);
   fs::remove_all(dir);
 }
 

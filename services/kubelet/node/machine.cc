@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <limits>
 #include <optional>
 #include <sstream>
 
@@ -78,11 +77,12 @@ Machine read_machine(const std::string& path, const std::string& image_path) {
   Machine out;
   out.capacity.milli_cpu = ::sysconf(_SC_NPROCESSORS_ONLN) * 1000;
   out.capacity.memory_bytes = meminfo_bytes("MemTotal");
-  out.capacity.processes = std::numeric_limits<std::int64_t>::max();
   static const int lowest = lowest_oom_score_adj();
   out.capacity.lowest_oom_score_adj = lowest;
-  for (const char* limit : {"/proc/sys/kernel/pid_max", "/proc/sys/kernel/threads-max"})
-    out.capacity.processes = std::min(out.capacity.processes, parse_int64(read_line(limit)).value_or(32'768));
+  constexpr std::int64_t kMostPidsOfProcess = 3;  // see kernel_limits.cc
+  const auto limit = [](const char* file) { return parse_int64(read_line(file)).value_or(32'768); };
+  out.capacity.processes =
+      std::min(limit("/proc/sys/kernel/pid_max") / kMostPidsOfProcess, limit("/proc/sys/kernel/threads-max"));
   out.capacity.ipc_settings = ::access("/proc/sys/kernel/shmall", W_OK) == 0;
   // Docker ignores all AppArmor profiles if the program that loads them is missing.
   out.capacity.app_armor = read_line("/sys/module/apparmor/parameters/enabled") == "Y" &&

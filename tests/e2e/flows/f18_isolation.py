@@ -93,7 +93,8 @@ def test_pods_leave_processes_to_the_node(c):
     groups = [line.split(":", 2) for line in pathlib.Path(f"/proc/{process}/cgroup").read_text().splitlines()]
     group = next((f"/sys/fs/cgroup/pids{path}" for _, kind, path in groups if kind == "pids"), f"/sys/fs/cgroup{groups[-1][2]}")
     limits = [float((folder / "pids.max").read_text().replace("max", "inf")) for folder in (pathlib.Path(group), pathlib.Path(group).parent)]
-    most = min(int(pathlib.Path(f"/proc/sys/kernel/{name}").read_text()) for name in ("pid_max", "threads-max"))
+    pids, threads = (int(pathlib.Path(f"/proc/sys/kernel/{name}").read_text()) for name in ("pid_max", "threads-max"))
+    most = min(pids // 3, threads)  # a zombie can hold three PIDs
     check(limits[0] <= most / 4 + 1, f"one pod may have a quarter of {most}: {limits}")
     check(limits[1] <= most * 3 / 4, f"all pods may have three quarters of {most}: {limits}")
     of_all = pathlib.Path(group).parent / "pids.max"

@@ -165,7 +165,8 @@ class CriBridge : public Bridge {
   }
 
   // Docker on the same machine drops all forwarded packets that no rule accepts. These rules follow Docker's
-  // rules, so pods reach only the published ports of Docker's containers.
+  // rules, which accept packets for the container of any published port, even of one at 127.0.0.1. So the
+  // rules in `mangle` let pods reach such a container only through the address at which it is published.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     using Arguments = std::vector<const char*>;
     const auto forward = [](const char* action, Arguments rule) {
@@ -174,8 +175,23 @@ class CriBridge : public Bridge {
     };
     if (!forward("-C", {"-j", "DOCKER-USER"})) return;
     const char* bridge = name.c_str();
+    const auto drop_direct = [bridge](const char* to) {
+      return Arguments{"-t",
+                       "mangle",
+                       "-i",
+                       bridge,
+                       "-o",
+                       to,
+                       "-m",
+                       "conntrack",
+                       "!",
+                       "--ctstate",
+                       "DNAT,RELATED,ESTABLISHED",
+                       "-j",
+                       "DROP"};
+    };
     for (const Arguments& rule :
-         {Arguments{"-i", bridge, "-o", "docker+", "-j", "DROP"},
+         {drop_direct("docker+"), drop_direct("br-+"), Arguments{"-i", bridge, "-o", "docker+", "-j", "DROP"},
           Arguments{"-i", bridge, "-o", "br-+", "-j", "DROP"}, Arguments{"-i", bridge, "-j", "ACCEPT"},
           Arguments{"-o", bridge, "-j", "ACCEPT"},
           Arguments{"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr.c_str(), "-j",
