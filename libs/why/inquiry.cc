@@ -48,9 +48,9 @@ bool has_only_conditions(const Item& object, std::initializer_list<std::string_v
 bool is_plainly_healthy(const Item& object, std::int64_t now_ms) {
   const std::string_view kind = object.string("kind");
   if (object.is_deleted()) return false;
-  if (kind == "Node")
+  if (kind == "Node" && object.string("apiVersion") == "v1")
     return has_only_conditions(object, {"Ready"}) && object.part("spec.unschedulable") != "true";
-  if (kind == "CustomResourceDefinition")
+  if (kind == "CustomResourceDefinition" && object.string("apiVersion") == "apiextensions.k8s.io/v1")
     return has_only_conditions(object, {"NamesAccepted", "Established"}) &&
            object.string("spec.conversion.strategy") != "Webhook";
   if (object.brief.empty()) return !has_own_rule(kind) && object.part("status.conditions").empty();

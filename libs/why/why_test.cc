@@ -75,7 +75,7 @@ class FakeCluster : public Source {
     const std::string ns =
         kWithoutNamespace.contains(kind) ? "" : object["metadata"].get_string("namespace", "ns");
     object.set("kind", kind);
-    object.set("apiVersion", group.empty() ? "v1" : group + "/v1");
+    object.set("apiVersion", object.get_string("apiVersion", group.empty() ? "v1" : group + "/v1"));
     for (const char* field : {"name", "uid"}) object["metadata"].set(field, name);
     if (!ns.empty()) object["metadata"].set("namespace", ns);
     if (const Strings owner = split(text(object, "owner"), '/'); owner.size() == 2)
