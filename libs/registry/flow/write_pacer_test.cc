@@ -46,18 +46,26 @@ TEST_CASE("a large write pays for each commit that it loses") {
   const std::string pods = "/api/v1/namespaces/default/pods",
                     budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
                     merge = "application/merge-patch+json";
-  const std::string pod = R"({"metadata":{"name":"large"},"spec":{"nodeName":"n","containers":[{"name":"c",
-      "image":"i","args":[")" +
-                          std::string(1'000'000, 'x') + R"("]}]}})";
+  const auto pod = [](std::size_t bytes) {
+    return R"({"metadata":{"name":"large"},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i",
+        "args":[")" +
+           std::string(bytes, 'x') + R"("]}]}})";
+  };
   Cluster cluster;
-  http::Request request = make_request("POST", pods, pod);
+  http::Request request = make_request("POST", pods, pod(1'000'000));
   SECTION("a creation") {}
   SECTION("an eviction") {
-    cluster.json("POST", pods, 201, pod);
+    // Either the pod or its budget is large.
+    const std::size_t pod_bytes = GENERATE(1'000'000, 1);
+    std::string values = R"("x")";
+    while (pod_bytes + values.size() < 1'000'000) values += ",\"" + std::string(60, 'x') + "\"";
+    cluster.json("POST", pods, 201, pod(pod_bytes));
     cluster.json("PATCH", pods + "/large/status", 200,
                  R"({"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}})", merge);
     cluster.json("POST", budgets, 201,
-                 R"({"metadata":{"name":"b"},"spec":{"minAvailable":0,"selector":{}}})");
+                 R"({"metadata":{"name":"b"},"spec":{"minAvailable":0,"selector":{"matchExpressions":[
+                     {"key":"a","operator":"NotIn","values":[)" +
+                     values + "]}]}}}");
     cluster.json("PATCH", budgets + "/b/status", 200,
                  R"({"status":{"observedGeneration":1,"disruptionsAllowed":1}})", merge);
     request = make_request("POST", pods + "/large/eviction", "{}");

@@ -252,12 +252,16 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   // After a pause, an attempt pays only if the object has grown meanwhile. The beginning of a deletion and
   // the removal are free, even after a lost commit, so that no race can prevent a deletion. But an eviction
-  // pays if it charges a budget, because its sender can make it lose again and again.
+  // that charges a budget pays for the pod and the budget, because its sender can make it lose again and
+  // again.
   api::ApiResult<WritePause> pay_for(const Attempt& attempt) {
-    const std::size_t bytes = attempt.txn.ops.front().value.size();
+    const bool deletes = attempt.removes || attempt.begins_deletion;
+    if (deletes && !attempt.changes_others) return WritePause();
+    const auto& ops = attempt.txn.ops;
+    std::size_t bytes = ops.front().value.size();
+    for (std::size_t i = 1; deletes && i < ops.size(); ++i) bytes += ops[i].value.size();
     paid_bytes = std::max(paid_bytes, call->core.write_pacer->free_bytes(call->core.clock.now_ms()));
-    const bool is_free = (attempt.removes || attempt.begins_deletion) && !attempt.changes_others;
-    if (bytes <= paid_bytes || is_free) return WritePause();
+    if (bytes <= paid_bytes) return WritePause();
     const std::size_t unpaid = bytes - paid_bytes;
     // With this margin, a write does not queue up again because another one has added a few bytes.
     paid_bytes = bytes + WritePacer::kFreeBytes;
