@@ -195,13 +195,12 @@ def test_concurrent_writes_share_the_reserved_node_ports_of_their_namespace(s):
 
 
 def test_an_open_transaction_does_not_keep_its_share_of_the_cluster_ips(s):
-    def take_the_share(_):
-        while s.call("POST", CORE + "/services", {"metadata": {"generateName": "s"}, "spec": ports}, connection=connection).status == 201:
-            pass
-    ports, connection = {"ports": [{"port": 80}]}, s.connect()
-    intercept(s, "last", take_the_share)
-    held = create(CORE + "/services", "held", spec={"clusterIP": "10.96.0.20", **ports})  # no other Service gets so low an address
-    check("kept for other namespaces" in refused(s, [held, create(MAPS, "last")], 422, 0), "the reason")
+    def services(first, count):
+        return [create(CORE + "/services", f"s{i}", spec={"clusterIP": f"10.96.{1 + i // 250}.{1 + i % 250}", "ports": [{"port": 80}]})
+                for i in range(first, first + count)]
+    intercept(s, "last", lambda _: commit(s, services(300, 300)))
+    # The range has 1,022 addresses. So the namespace may have 511, and has the Service `kubernetes`.
+    check("kept for other namespaces" in refused(s, [*services(0, 300), create(MAPS, "last")], 422, 210), "the reason")
 
 
 def test_a_slow_transaction_does_not_backdate_its_objects(s):

@@ -94,21 +94,6 @@ std::string pick_cluster_ip(const std::vector<Ipv4Range>& ranges, const json::Va
   return {};
 }
 
-// The default range comes first. A range inside of an earlier one adds no addresses, and is left out.
-std::vector<Ipv4Range> cluster_ip_ranges(const Context& context) {
-  std::vector<Ipv4Range> ranges;
-  const auto add = [&ranges](const std::string& text) {
-    const std::optional<Ipv4Range> range = parse_service_range(text);
-    const auto covers = [&](const Ipv4Range& other) {
-      return other.length <= range->length && other.contains(range->network);
-    };
-    if (range && std::ranges::none_of(ranges, covers)) ranges.push_back(*range);
-  };
-  add(context.settings->service_cluster_ip_range);
-  std::ranges::for_each(context.service_cidrs, add);
-  return ranges;
-}
-
 void drop_cluster_ip(json::Value& spec) {
   for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"}) spec.erase(key);
 }
@@ -455,6 +440,20 @@ std::optional<Ipv4Range> parse_service_range(std::string_view cidr) {
   return range;
 }
 
+std::vector<Ipv4Range> cluster_ip_ranges(const Context& context) {
+  std::vector<Ipv4Range> ranges;
+  const auto add = [&ranges](const std::string& text) {
+    const std::optional<Ipv4Range> range = parse_service_range(text);
+    const auto covers = [&](const Ipv4Range& other) {
+      return other.length <= range->length && other.contains(range->network);
+    };
+    if (range && std::ranges::none_of(ranges, covers)) ranges.push_back(*range);
+  };
+  add(context.settings->service_cluster_ip_range);
+  std::ranges::for_each(context.service_cidrs, add);
+  return ranges;
+}
+
 Result<Ipv4Range> service_range(const ClusterSettings& settings) {
   const std::string& text = settings.service_cluster_ip_range;
   if (const std::optional<Ipv4Range> range = parse_service_range(text)) return *range;
@@ -530,25 +529,6 @@ std::set<std::int64_t> NodePortShare::reserved_ports_of_namespace() const {
     }
   }
   return numbers;
-}
-
-std::int64_t count_cluster_ips(const Context& context) {
-  std::vector<Ipv4Range> ranges = cluster_ip_ranges(context);
-  std::ranges::sort(ranges, {},
-                    [](const Ipv4Range& range) { return std::pair(range.network, range.length); });
-  std::int64_t count = 0;
-  const Ipv4Range* outer = nullptr;
-  for (const Ipv4Range& range : ranges) {
-    if (outer != nullptr && outer->contains(range.network)) continue;
-    outer = &range;
-    count += range.size() - 2;
-  }
-  return count;
-}
-
-bool may_take_cluster_ip(std::int64_t all_ips, std::int64_t used_ips, std::int64_t services_of_namespace) {
-  constexpr std::int64_t kLeastSharedIps = 1'000, kExemptServices = 32;
-  return all_ips < kLeastSharedIps || services_of_namespace < std::max(all_ips - used_ips, kExemptServices);
 }
 
 void allocate_service_addresses(const Context& context, const json::Value* old, json::Value& service,

@@ -60,11 +60,9 @@ class NodePortShare {
   bool has_taken_reserved_ = false;
 };
 
-// Returns the number of cluster IPs in all ranges.
-std::int64_t count_cluster_ips(const Context& context);
-// A namespace gets another cluster IP only while it has fewer Services than there are free addresses. So it
-// leaves half of them to the others. The first Services of a namespace, and small ranges, are exempt.
-bool may_take_cluster_ip(std::int64_t all_ips, std::int64_t used_ips, std::int64_t services_of_namespace);
+// The ranges from which new Services get addresses. The default range comes first. A range inside of an
+// earlier one adds no addresses, and is left out.
+std::vector<Ipv4Range> cluster_ip_ranges(const Context& context);
 
 // Sets clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy and nodePort. An update keeps the old values of
 // omitted fields, and clears the fields that the new type does not use. Causes use Kubernetes' wording

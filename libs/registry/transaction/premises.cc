@@ -110,8 +110,8 @@ void Premises::add_room() {
   add("room", [this, most] { return std::uint64_t{store::health_of(store_).data_bytes <= most}; });
 }
 
-void Premises::add_condition(std::string name, std::function<bool(const store::Store&)> holds) {
-  add(std::move(name), [this, holds = std::move(holds)] { return std::uint64_t{holds(store_)}; });
+void Premises::add_number(std::string name, std::function<std::int64_t(const store::Store&)> read) {
+  add(std::move(name), [this, read = std::move(read)] { return static_cast<std::uint64_t>(read(store_)); });
 }
 
 bool Premises::still_hold() const {

@@ -26,8 +26,8 @@ class Premises {
   void add_permission(const UserInfo& user, const Access& access);
   void add_rules(const UserInfo& user, std::string_view ns);
   void add_room();
-  // `holds` gets the store of committed objects. Conditions with the same name must be the same.
-  void add_condition(std::string name, std::function<bool(const store::Store&)> holds);
+  // A number that must not change. `read` gets the store of committed objects.
+  void add_number(std::string name, std::function<std::int64_t(const store::Store&)> read);
 
   bool still_hold() const;
   std::size_t bytes() const;  // of memory

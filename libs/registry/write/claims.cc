@@ -8,9 +8,11 @@
 #include "libs/common/json/members.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/system/cluster_ip_share.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/registry/system/service_cidrs.h"
 #include "libs/registry/transaction/premises.h"
+#include "libs/registry/transaction/requests.h"
 #include "libs/registry/validation/field_errors.h"
 #include "libs/registry/write/companion.h"
 
@@ -73,15 +75,21 @@ bool has_cluster_ip(const json::Value* service) {
 void check_cluster_ip_share(const Attempt& attempt, const Context& context, Causes& causes) {
   const Operation& operation = attempt.operation;
   if (attempt.call.from_inside || !has_cluster_ip(&operation.object) || has_cluster_ip(operation.old)) return;
-  const auto has_share = [all = count_cluster_ips(context),
-                          services =
-                              key_prefix(attempt.resource(), operation.ns)](const store::Store& store) {
-    return may_take_cluster_ip(all, store.count(claim_key(std::string(kClusterIpClaim))),
-                               store.count(services));
+  const std::string services = key_prefix(attempt.resource(), operation.ns);
+  const auto may_take = [ranges = cluster_ip_ranges(context), services](const store::Store& store,
+                                                                        std::int64_t wanted) {
+    const auto count_used = [&store](const std::string& start) {
+      return store.count(claim_key(std::string(kClusterIpClaim) + start));
+    };
+    return may_take_cluster_ips(ranges, count_used, store.count(services), wanted);
   };
-  if (Premises* premises = attempt.call.premises())
-    premises->add_condition("cluster IPs " + operation.ns, has_share);
-  if (has_share(attempt.call.store())) return;
+  // Near the end of its share, a transaction runs again if the namespace has got other Services meanwhile.
+  if (Premises* premises = attempt.call.premises()) {
+    premises->add_number("cluster IPs " + operation.ns, [may_take, services](const store::Store& store) {
+      return may_take(store, kMostRequestsOfTransaction) ? -1 : store.count(services);
+    });
+  }
+  if (may_take(attempt.call.store(), 1)) return;
   FieldErrors(causes).forbidden(
       "spec.clusterIPs",
       "this namespace has more Services than the cluster has free addresses, and the rest are kept for other "
