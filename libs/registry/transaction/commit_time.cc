@@ -5,6 +5,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/compact_text.h"
+#include "libs/registry/write/delete_options.h"
 
 namespace coxswain::registry {
 namespace {
@@ -26,14 +27,13 @@ void overwrite_field(std::string& object, std::string_view name, std::string_vie
 }  // namespace
 
 void set_commit_time(std::string& object, std::string_view stored, std::int64_t now_unix_ms) {
-  constexpr std::int64_t kLongestGraceS = INT64_MAX / 1'000'000'000;  // no deletion gets a longer one
   const auto set = [&](std::string_view name, std::int64_t after_s) {
     if (metadata_field(stored, name).empty())
       overwrite_field(object, name, '"' + format_rfc3339(now_unix_ms + 1000 * after_s) + '"');
   };
   set(kCreated, 0);
   const std::int64_t grace_s = parse_int64(metadata_field(object, "deletionGracePeriodSeconds")).value_or(0);
-  if (grace_s >= 0 && grace_s <= kLongestGraceS) set(kDeleted, grace_s);
+  if (grace_s >= 0 && grace_s <= kMaxGraceSeconds) set(kDeleted, grace_s);
 }
 
 void copy_timestamps(std::string_view committed, std::string& answer) {

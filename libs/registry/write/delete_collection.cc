@@ -20,27 +20,50 @@ namespace {
 
 bool wants_metadata(const Call& call) { return call.output.shape == Output::Shape::kPartial; }
 
-json::Value list_head(const Call& call, store::Revision revision) {
+// The objects that one request deletes.
+struct Victims {
+  store::Revision revision = 0;
+  // Only keys, so that objects that are replaced during the deletion do not stay in memory.
+  std::vector<std::string> keys = {};
+  std::size_t key_bytes = 0;  // of memory
+  bool has_more = false;      // the limit has left out further objects
+};
+
+// A continued deletion reads the current objects, and spares those that are newer than its first request.
+Victims choose_victims(const Call& call, const Selection& selection, const ListOptions& list,
+                       const std::vector<store::EntryPtr>& entries, store::Revision now) {
+  Victims victims{list.continue_revision > 0 ? list.continue_revision : now};
+  for (const store::EntryPtr& entry : entries) {
+    const bool is_newer = list.continue_revision > 0 && entry->create_revision > list.continue_revision;
+    if (is_newer || !selection.selects(*call.resource, *call.strategy, *entry)) continue;
+    victims.has_more = list.limit != 0 && victims.keys.size() == list.limit;
+    if (victims.has_more) break;
+    victims.keys.emplace_back(entry->key);
+    victims.key_bytes += sizeof(std::string) + entry->key.size();
+  }
+  return victims;
+}
+
+json::Value list_head(const Call& call, const Victims& victims) {
   const bool partial = wants_metadata(call);
+  json::Value metadata = json::Value::object({{"resourceVersion", std::to_string(victims.revision)}});
+  if (victims.has_more) metadata.set("continue", make_continue_token(victims.revision, victims.keys.back()));
   return json::Value::object(
       {{"kind", partial ? std::string_view("PartialObjectMetadataList") : call.resource->list_kind},
        {"apiVersion",
         partial ? std::string(meta_api_version(call.output.is_beta)) : api_version(*call.resource)},
-       {"metadata", json::Value::object({{"resourceVersion", std::to_string(revision)}})}});
+       {"metadata", std::move(metadata)}});
 }
 
 struct Sweep : std::enable_shared_from_this<Sweep> {
-  // `key_bytes` is the memory that the keys take during the deletion.
-  Sweep(CallPtr c, const DeleteOptions& o, store::Revision revision, std::vector<std::string> keys,
-        std::size_t key_bytes)
+  Sweep(CallPtr c, const DeleteOptions& o, Victims v)
       : call(std::move(c)),
         options(o),
-        victims(std::move(keys)),
-        deleted(*call->exchange, call->output, list_head(*call, revision), "items", key_bytes) {}
+        victims(std::move(v)),
+        deleted(*call->exchange, call->output, list_head(*call, victims), "items", victims.key_bytes) {}
   const CallPtr call;
   const DeleteOptions options;
-  // Holds only keys, so that objects that are replaced during the deletion do not stay in memory.
-  const std::vector<std::string> victims;
+  const Victims victims;
   std::size_t next = 0;
   ListWriter deleted;                          // the answer
   api::ApiResult<Written> result = Written();  // the result of the last deletion
@@ -51,7 +74,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     // A dry run never waits for the store, so it must give its worker to others by itself.
     constexpr std::int64_t kSliceMs = 20;
     const std::int64_t until_ms = call->core.clock.now_ms() + kSliceMs;
-    while (next < victims.size()) {
+    while (next < victims.keys.size()) {
       if (options.dry_run && call->exchange->closed()) return;
       if (call->core.clock.now_ms() >= until_ms)
         return go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
@@ -67,7 +90,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
 
   Write deletion_of_next() {
     Write write = deletion_of(call, options);
-    std::string_view rest = victims[next];
+    std::string_view rest = victims.keys[next];
     rest.remove_prefix(key_prefix(*call->resource, "").size());
     const std::size_t slash = rest.find('/');
     write.ns = slash == std::string_view::npos ? std::string_view() : rest.substr(0, slash);
@@ -136,22 +159,18 @@ void handle_delete_collection(const CallPtr& call) {
   if (!selection.ok()) return respond_status(call, selection.error());
   store::RangeRequest range;
   range.prefix = key_prefix(*call->resource, call->info.ns);
+  range.after = list->continue_after;
+  if (list->continued && !range.after.starts_with(range.prefix))
+    return respond_status(call, api::bad_request("continue key is not valid: it belongs to another list"));
   Result<store::RangeResult> result = call->core.store.range(range);
   if (!result.ok()) return respond_status(call, status_of_store_error(result.error()));
-  const auto go_on = [call, options = *options, selection = *selection, limit = list->limit,
+  const auto go_on = [call, options = *options, selection = *selection, list = *list,
                       revision =
                           result->revision](const api::ApiResult<std::vector<store::EntryPtr>>& entries) {
     if (!entries.ok()) return respond_status(call, entries.error());
-    std::vector<std::string> keys;
-    std::size_t key_bytes = 0;
-    for (const store::EntryPtr& entry : *entries) {
-      if (!selection.selects(*call->resource, *call->strategy, *entry)) continue;
-      keys.emplace_back(entry->key);
-      key_bytes += sizeof(std::string) + entry->key.size();
-      if (keys.size() == limit) break;
-    }
-    if (!call->exchange->hold_answer(key_bytes)) return respond_status(call, no_room());
-    std::make_shared<Sweep>(call, options, revision, std::move(keys), key_bytes)->run();
+    Victims victims = choose_victims(*call, selection, list, *entries, revision);
+    if (!call->exchange->hold_answer(victims.key_bytes)) return respond_status(call, no_room());
+    std::make_shared<Sweep>(call, options, std::move(victims))->run();
   };
   if (selection->reads_custom_fields()) return convert_entries(call, std::move(result->entries), go_on);
   go_on(std::move(result->entries));

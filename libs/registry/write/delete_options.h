@@ -9,6 +9,9 @@
 
 namespace coxswain::registry {
 
+// 292 years. Kubernetes accepts longer periods, too, but its clients cannot count them in nanoseconds.
+inline constexpr std::int64_t kMaxGraceSeconds = INT64_MAX / 1'000'000'000;
+
 struct DeleteOptions {
   std::optional<std::int64_t> grace_period_seconds;
   std::string propagation;  // "", Orphan, Background, Foreground

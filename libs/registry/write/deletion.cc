@@ -10,8 +10,6 @@ namespace {
 
 constexpr std::string_view kOrphan = "orphan";
 constexpr std::string_view kForeground = "foregroundDeletion";
-// 292 years. Kubernetes accepts longer periods, too, but its clients cannot count them in nanoseconds.
-constexpr std::int64_t kMaxGraceSeconds = INT64_MAX / 1'000'000'000;
 
 // The propagation policy for the objects that this one owns. An earlier request may have decided it.
 std::string propagation_of(const Strategy& strategy, const json::Value& object,
