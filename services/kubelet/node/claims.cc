@@ -1,5 +1,8 @@
 #include "services/kubelet/node/claims.h"
 
+#include <algorithm>
+#include <ranges>
+
 #include "libs/api/rules/ephemeral_volume.h"
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/node_affinity.h"
@@ -15,10 +18,16 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kLookEveryMs = 5'000;
-constexpr std::int64_t kPauseMs = 500;  // the pause between volumes limits the load on the api-server
+constexpr std::ptrdiff_t kFoldersOfRound = 5;  // limits the load on the api-server
 constexpr int kLooksForEachList = 12;
 
 client::ResourceInfo volumes() { return client::resource_of<v1::PersistentVolume>(); }
+
+// While the volume has its protection, its claim still exists, and pods may use the files.
+bool is_ready_for_removal(const json::Value& volume) {
+  return volume.find_path({"metadata", "deletionTimestamp"}) != nullptr &&
+         !json::has_string(json::list_at_path(volume, {"metadata", "finalizers"}), api::kVolumeProtection);
+}
 
 }  // namespace
 
@@ -68,38 +77,40 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
 
 void LocalVolumes::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) {
-    for (int round = 1; sleep_for_ms(kLookEveryMs, stop); ++round) {
-      contain("local volumes", [&] {
-        for (const std::string& name : volumes_.local_volumes()) {
-          look(name);
-          if (!sleep_for_ms(kPauseMs, stop)) return;
-        }
-        if (round % kLooksForEachList == 0) look_at_deleted();
-      });
-    }
+    while (sleep_for_ms(kLookEveryMs, stop)) contain("local volumes", [&] { run_round(stop); });
   });
 }
 
-// An unused volume has no folder, but this node must still remove its finalizer.
-void LocalVolumes::look_at_deleted() {
+void LocalVolumes::run_round(const std::stop_token& stop) {
+  std::vector<std::string> folders = volumes_.local_volumes();
+  // An unused volume has no folder, but this node must still remove its finalizer.
+  if (++rounds_ % kLooksForEachList == 0 || !folders.empty()) look_at_deleted(stop);
+  // A deleted volume lacks the label if the name of the node is too long for one. So the folders take turns,
+  // too.
+  std::ranges::sort(folders);
+  std::ranges::rotate(folders, std::ranges::upper_bound(folders, last_folder_));
+  for (const std::string& name : folders | std::views::take(kFoldersOfRound)) look(last_folder_ = name);
+}
+
+void LocalVolumes::look_at_deleted(const std::stop_token& stop) {
   std::vector<std::string> names;
   client::ListOptions mine;
   mine.label_selector = api::deleted_on_node_selector(node_);
   const auto read = client_.for_each(volumes(), "", mine, [&](const json::Value& volume) {
-    if (volume.find_path({"metadata", "deletionTimestamp"}) != nullptr && api::is_on_disk_of(volume, node_))
+    if (is_ready_for_removal(volume) && api::is_on_disk_of(volume, node_))
       names.push_back(volume.get_string_path({"metadata", "name"}));
   });
-  if (!read.ok()) log_warning("cannot look for deleted volumes", {{"error", read.error().message}});
-  for (const std::string& name : names) look(name);
+  if (!read.ok() && rounds_ % kLooksForEachList == 0)
+    log_warning("cannot look for deleted volumes", {{"error", read.error().message}});
+  for (const std::string& name : names) {
+    if (!stop.stop_requested()) look(name);
+  }
 }
 
 void LocalVolumes::look(const std::string& name) {
   const auto volume = client_.get_json(volumes(), "", name);
-  if (!volume.ok() || volume->find_path({"metadata", "deletionTimestamp"}) == nullptr ||
+  if (!volume.ok() || !is_ready_for_removal(*volume) ||
       volume->get_string_path({"spec", "csi", "volumeHandle"}) != name)
-    return;
-  // While the volume has this finalizer, its claim still exists, and pods may use the files.
-  if (json::has_string(json::list_at_path(*volume, {"metadata", "finalizers"}), api::kVolumeProtection))
     return;
   if (volume->get_string_path({"spec", "persistentVolumeReclaimPolicy"}) == "Delete") {
     if (const auto removed = volumes_.remove_local_volume(name); !removed.ok())

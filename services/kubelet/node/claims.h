@@ -1,6 +1,7 @@
 // The volumes of PersistentVolumeClaims on this node.
 #pragma once
 
+#include <cstdint>
 #include <stop_token>
 #include <string>
 #include <thread>
@@ -26,14 +27,17 @@ class LocalVolumes {
       : client_(client), volumes_(volumes), node_(std::move(node)) {}
   void start();
   void stop() { thread_ = {}; }
+  void run_round(const std::stop_token& stop);  // start() calls it every few seconds
 
  private:
   void look(const std::string& name);
-  void look_at_deleted();
+  void look_at_deleted(const std::stop_token& stop);
 
   client::ApiClient& client_;
   VolumeManager& volumes_;
   const std::string node_;
+  std::uint64_t rounds_ = 0;
+  std::string last_folder_;  // the next round goes on after it
   std::jthread thread_;
 };
 
