@@ -11,10 +11,11 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 STRANGER, FORGED, NODE, ITS_POD, LOCAL_POD = "192.0.2.1", "10.243.0.99", "10.243.0.2", "10.244.1.5", "10.244.0.5"
-JOINED_POD, CONTAINER = "10.244.2.5", "172.18.0.2"
+JOINED_POD, CONTAINER, ON_NAMED_BRIDGE = "10.244.2.5", "172.18.0.2", "172.19.0.2"
 SET_UP = f"""source {ROOT}/tools/dev/nodes.sh
+iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER; iptables -N DOCKER-ISOLATION-STAGE-2
+iptables -A DOCKER-ISOLATION-STAGE-2 -o cox0 -j DROP; iptables -A DOCKER-ISOLATION-STAGE-2 -o shopnet -j DROP
 nodes_network_up
-iptables -N DOCKER-USER; iptables -I FORWARD -j DOCKER-USER
 iptables -A DOCKER-USER -o cox0 -j ACCEPT # as the kubelet does
 ip link add node up master coxnodes type veth peer name to-node
 ip link add cox0 up type veth peer name to-pod
@@ -31,10 +32,14 @@ ip link add br-0123456789ab up type veth peer name to-container
 ip address add 172.18.0.1/24 dev br-0123456789ab
 machine container to-container {CONTAINER} 172.18.0.1
 iptables -I FORWARD -d {CONTAINER} -j ACCEPT # as Docker does for a port that is published in a new network, even at 127.0.0.1
+ip link add shopnet up type veth peer name to-shop
+ip address add 172.19.0.1/24 dev shopnet
+machine shop to-shop {ON_NAMED_BRIDGE} 172.19.0.1
 echo 1 >/proc/sys/net/ipv4/ip_forward
 for i in all uplink; do echo 0 >/proc/sys/net/ipv4/conf/$i/rp_filter; done
 """
-MACHINES = {STRANGER: "lan", FORGED: "lan", JOINED_POD: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod", CONTAINER: "container"}
+MACHINES = {STRANGER: "lan", FORGED: "lan", JOINED_POD: "lan", NODE: "node", ITS_POD: "node", LOCAL_POD: "pod", CONTAINER: "container",
+            ON_NAMED_BRIDGE: "shop"}
 
 
 def socket_at(address):
@@ -69,9 +74,11 @@ def main():
             return 77
         os.execv(ROOT / "tests/e2e/in-own-machine", ["in-own-machine", sys.executable, __file__, "--inside"])
     subprocess.run(["bash", "-ec", SET_UP], check=True)
-    for way in (NODE, STRANGER), (LOCAL_POD, NODE), (JOINED_POD, ITS_POD), (STRANGER, ITS_POD), (STRANGER, CONTAINER):  # kube-proxy decides who may reach pods
+    for way in [(NODE, STRANGER), (LOCAL_POD, NODE), (JOINED_POD, ITS_POD), (STRANGER, ITS_POD), (NODE, LOCAL_POD),
+                (STRANGER, CONTAINER), (STRANGER, ON_NAMED_BRIDGE)]:  # kube-proxy decides who may reach pods
         assert arrives(*way, attempts=300), way
-    passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD), (NODE, CONTAINER)] if arrives(*way, attempts=2)]
+    passed = [way for way in [(STRANGER, NODE), (FORGED, ITS_POD), (FORGED, LOCAL_POD), (NODE, CONTAINER), (NODE, ON_NAMED_BRIDGE)]
+              if arrives(*way, attempts=2)]
     assert not passed, passed
     assert not forged_flow_is_forwarded()
     return 0

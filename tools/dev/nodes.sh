@@ -26,6 +26,8 @@ nodes_rules() {
   "$@" filter FORWARD -o $NODES_BRIDGE -d $NODES_NETWORK.0/24 ! -i cox+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
   "$@" nat POSTROUTING -s $NODES_NETWORK.0/24 ! -o cox+ -j MASQUERADE
 }
+# A Docker network may have a bridge with any name. Docker drops the packets for all of its bridges in this chain, which new releases lack.
+NODES_ISOLATION=(DOCKER-USER -i "$NODES_BRIDGE" ! -o cox+ -m conntrack ! --ctstate 'DNAT,RELATED,ESTABLISHED' -j DOCKER-ISOLATION-STAGE-2)
 rule_add() { iptables -w -t "$1" -C "${@:2}" 2>/dev/null || iptables -w -t "$1" -A "${@:2}"; }
 rule_delete() { iptables -w -t "$1" -D "${@:2}" 2>/dev/null || true; }
 
@@ -40,12 +42,16 @@ nodes_network_up() {
   ip address replace $NODES_NETWORK.1/24 dev $NODES_BRIDGE
   ip link set $NODES_BRIDGE up
   nodes_rules rule_add
+  if iptables -w -S DOCKER-ISOLATION-STAGE-2 &>/dev/null && iptables -w -S DOCKER-USER &>/dev/null; then
+    iptables -w -C "${NODES_ISOLATION[@]}" 2>/dev/null || iptables -w -I "${NODES_ISOLATION[@]}"
+  fi
 }
 
 # nodes_network_down: removes the bridge and its rules, unless nodes of another cluster use them.
 nodes_network_down() {
   [ -e /sys/class/net/$NODES_BRIDGE ] && ! other_cluster >/dev/null || return 0
   nodes_rules rule_delete
+  rule_delete filter "${NODES_ISOLATION[@]}"
   ip link delete $NODES_BRIDGE
 }
 

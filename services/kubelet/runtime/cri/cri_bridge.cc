@@ -168,34 +168,20 @@ class CriBridge : public Bridge {
   // rules, which accept packets for the container of any published port, even of one at 127.0.0.1. So the
   // rules in `mangle` let pods reach such a container only through the address at which it is published.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
-    using Arguments = std::vector<const char*>;
-    const auto forward = [](const char* action, Arguments rule) {
-      rule.insert(rule.begin(), {"iptables", "-w", "5", action, "FORWARD"});
-      return run_program(std::move(rule)) == 0;
+    const auto forward = [](const char* action, const std::string& rule) {
+      const std::vector<std::string> words = split(rule, ' ');
+      std::vector<const char*> arguments = {"iptables", "-w", "5", action, "FORWARD"};
+      for (const std::string& word : words) arguments.push_back(word.c_str());
+      return run_program(std::move(arguments)) == 0;
     };
-    if (!forward("-C", {"-j", "DOCKER-USER"})) return;
-    const char* bridge = name.c_str();
-    const auto drop_direct = [bridge](const char* to) {
-      return Arguments{"-t",
-                       "mangle",
-                       "-i",
-                       bridge,
-                       "-o",
-                       to,
-                       "-m",
-                       "conntrack",
-                       "!",
-                       "--ctstate",
-                       "DNAT,RELATED,ESTABLISHED",
-                       "-j",
-                       "DROP"};
-    };
-    for (const Arguments& rule :
-         {drop_direct("docker+"), drop_direct("br-+"), Arguments{"-i", bridge, "-o", "docker+", "-j", "DROP"},
-          Arguments{"-i", bridge, "-o", "br-+", "-j", "DROP"}, Arguments{"-i", bridge, "-j", "ACCEPT"},
-          Arguments{"-o", bridge, "-j", "ACCEPT"},
-          Arguments{"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr.c_str(), "-j",
-                    "ACCEPT"}}) {
+    if (!forward("-C", "-j DOCKER-USER")) return;
+    const std::string from_pods = "-i " + name,
+                      drop_direct = " -t mangle -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP";
+    for (const std::string& rule :
+         {from_pods + " -o docker+" + drop_direct, from_pods + " -o br-+" + drop_direct,
+          from_pods + " -o docker+ -j DROP", from_pods + " -o br-+ -j DROP", from_pods + " -j ACCEPT",
+          "-o " + name + " -j ACCEPT",
+          "-m conntrack --ctstate DNAT --ctreplsrc " + cluster_cidr + " -j ACCEPT"}) {
       if (forward("-C", rule) || forward("-A", rule)) continue;
       return log_warning("cannot add rules with iptables: the rules of Docker may drop the packets of pods");
     }
