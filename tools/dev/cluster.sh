@@ -59,7 +59,7 @@ daemon_arguments() {
     kubelet)
       # Kubernetes' eviction thresholds of 10 and 15 % suit servers. Many laptops have less free disk space, and would run no
       # pods.
-      printf '%s\n' --eviction-hard 'memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<5%,imagefs.available<1Gi,imagefs.inodesFree<5%' \
+      printf '%s\n' --eviction-hard 'memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<5%,imagefs.available<1Gi,imagefs.inodesFree<5%,pid.available<10%' \
         --kubeconfig "$conf/kubelet-$node.conf" --node-name "$node" --node-ip "$(node_ip)" \
         --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)" \
         --root-dir "$COXSWAIN_HOME/kubelet" --docker-socket "$(docker_socket)" --resolv-conf "$(node_resolv_conf)" --cluster-dns "$CLUSTER_DNS" \

@@ -14,7 +14,7 @@ namespace {
 constexpr const char* kEphemeralStorage = "ephemeral-storage";
 // Together, the spared pods use at most a quarter of the threshold, and never more than this.
 constexpr std::int64_t kMostSparedBytes = 256 << 20;
-constexpr std::int64_t kMostSparedFiles = 65'536;
+constexpr std::int64_t kMostSparedNumber = 65'536;  // of files or processes
 constexpr std::int64_t kUncounted = std::int64_t{1} << 62;
 
 api::Quantity quantity_or_zero(const std::string& text) {
@@ -46,6 +46,7 @@ std::string pod_limit_text(const v1::Pod& pod, std::int64_t bytes) {
 
 std::int64_t amount_of(const Shortage& shortage, const Use& use) {
   if (shortage.what == Shortage::Of::kMemory) return use.memory_bytes;
+  if (shortage.what == Shortage::Of::kProcesses) return use.processes;
   return shortage.what == Shortage::Of::kBytes ? use.bytes : use.files;
 }
 
@@ -54,12 +55,12 @@ std::int64_t used_by(const Shortage& shortage, const Candidate& candidate) {
   std::int64_t containers = 0;
   for (const ContainerUse& c : candidate.use->containers) containers += amount_of(shortage, c);
   const std::int64_t folder = amount_of(shortage, candidate.use->folder);
-  if (shortage.what == Shortage::Of::kMemory) return std::max(containers, folder);
+  if (!shortage.is_of_disk()) return std::max(containers, folder);
   return (shortage.has_containers ? containers : 0) + (shortage.has_folders ? folder : 0);
 }
 
 std::int64_t requested_by(const Shortage& shortage, const v1::Pod& pod) {
-  if (shortage.what == Shortage::Of::kFiles) return 0;
+  if (!shortage.is_of_bytes()) return 0;
   const api::Resources requests = api::pod_requests(pod.spec);
   return shortage.what == Shortage::Of::kMemory ? requests.memory_bytes : requests.ephemeral_bytes;
 }
@@ -67,12 +68,12 @@ std::int64_t requested_by(const Shortage& shortage, const v1::Pod& pod) {
 // Returns the pods that may be evicted, the smallest first.
 std::vector<const Candidate*> not_spared(const Shortage& shortage, const std::vector<Candidate>& pods) {
   std::vector<std::pair<std::int64_t, const Candidate*>> sizes;
-  const auto is_exempt = shortage.what == Shortage::Of::kMemory ? is_critical : is_exempt_from_disk_pressure;
+  const auto is_exempt = shortage.is_of_disk() ? is_exempt_from_disk_pressure : is_critical;
   for (const Candidate& c : pods)
     if (c.over || !is_exempt(*c.pod)) sizes.emplace_back(used_by(shortage, c), &c);
   std::sort(sizes.begin(), sizes.end());
-  std::int64_t left = std::min(shortage.threshold / 4,
-                               shortage.what == Shortage::Of::kFiles ? kMostSparedFiles : kMostSparedBytes);
+  std::int64_t left =
+      std::min(shortage.threshold / 4, shortage.is_of_bytes() ? kMostSparedBytes : kMostSparedNumber);
   std::vector<const Candidate*> out;
   for (const auto& [used, candidate] : sizes) {
     if (used <= left)
@@ -91,13 +92,13 @@ auto eviction_rank(const Shortage& shortage, const Candidate& candidate) {
 
 Eviction eviction_of(const Shortage& shortage, const Candidate& victim) {
   const std::string resource = resource_name(shortage);
-  const bool files = shortage.what == Shortage::Of::kFiles;
-  std::string message =
-      "The node was low on resource: " + resource +
-      ". Threshold quantity: " + binary_text(shortage.threshold) + ", available: " +
-      (files ? api::Quantity::from_int(shortage.available).to_string() : binary_text(shortage.available)) +
-      ". ";
-  if (victim.use && !files) {
+  const bool is_number = !shortage.is_of_bytes();
+  std::string message = "The node was low on resource: " + resource +
+                        ". Threshold quantity: " + binary_text(shortage.threshold) + ", available: " +
+                        (is_number ? api::Quantity::from_int(shortage.available).to_string()
+                                   : binary_text(shortage.available)) +
+                        ". ";
+  if (victim.use && !is_number) {
     for (const ContainerUse& used : victim.use->containers) {
       const v1::Container* c = find_container(*victim.pod, used.name);
       if (!c || !used.running) continue;
@@ -150,6 +151,7 @@ std::optional<Ended> exceeded_limit(const v1::Pod& pod, const PodUse& use) {
 
 std::string resource_name(const Shortage& shortage) {
   if (shortage.what == Shortage::Of::kMemory) return "memory";
+  if (shortage.what == Shortage::Of::kProcesses) return "pids";
   return shortage.what == Shortage::Of::kBytes ? kEphemeralStorage : "inodes";
 }
 

@@ -18,6 +18,7 @@ struct Use {
   std::int64_t bytes = 0;  // disk usage
   std::int64_t files = 0;
   std::int64_t memory_bytes = 0;
+  std::int64_t processes = 0;  // threads and zombies count, too
 };
 
 struct ContainerUse : Use {  // its disk usage is its writable layer and its logs
@@ -51,14 +52,17 @@ std::optional<Ended> exceeded_limit(const v1::Pod& pod, const PodUse& use);
 
 // A signal of --eviction-hard that is below its threshold.
 struct Shortage {
-  enum class Of { kMemory, kBytes, kFiles };
+  enum class Of { kMemory, kProcesses, kBytes, kFiles };
   Of what = Of::kMemory;
   std::int64_t threshold = 0;
   std::int64_t available = 0;
   bool has_folders = true;     // the folders of pods are on this disk
   bool has_containers = true;  // the files and logs of containers are on this disk
+
+  bool is_of_disk() const { return what == Of::kBytes || what == Of::kFiles; }
+  bool is_of_bytes() const { return what == Of::kMemory || what == Of::kBytes; }  // only these have requests
 };
-std::string resource_name(const Shortage& shortage);  // "memory", "ephemeral-storage", "inodes"
+std::string resource_name(const Shortage& shortage);  // "memory", "pids", "ephemeral-storage", "inodes"
 
 struct Candidate {
   const v1::Pod* pod = nullptr;

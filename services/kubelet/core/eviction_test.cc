@@ -44,7 +44,8 @@ std::vector<Eviction> relieve_among(const Shortage& shortage, const std::vector<
       pod.spec.containers[0].resources.requests = {{"memory", request}, {"ephemeral-storage", request}};
     Candidate& candidate = candidates.emplace_back(Candidate{&pod, t.over, std::nullopt});
     const std::int64_t bytes = t.used_mib * kMebi;
-    if (bytes >= 0) candidate.use.emplace().containers.push_back({{bytes, t.used_mib, bytes}, "c", !t.over});
+    if (bytes >= 0)
+      candidate.use.emplace().containers.push_back({{bytes, t.used_mib, bytes, t.used_mib}, "c", !t.over});
   }
   return relieve(shortage, candidates);
 }
@@ -159,4 +160,15 @@ TEST_CASE("an eviction for a shortage has the message of Kubernetes") {
         "The node was low on resource: ephemeral-storage. Threshold quantity: 1Gi, available: 0. ");
   CHECK(message({Shortage::Of::kFiles, 999, 12}, 0) ==
         "The node was low on resource: inodes. Threshold quantity: 999, available: 12. ");
+}
+
+TEST_CASE("the pod with the most processes is evicted when the node is short of PIDs") {
+  const Shortage shortage{Shortage::Of::kProcesses, 14'000, 3};
+  CHECK(relieve_among(shortage, {{"a", 500}, {"b", 3'000}}).empty());  // they are not the cause
+  const std::vector<Eviction> chosen = relieve_among(
+      shortage, {{"a", 500}, {"b", 16'000, 99'999}, {"c", 9'000}, {"d", 17'000, 0, 2'000'000'000}});
+  REQUIRE(chosen.size() == 1);
+  CHECK(chosen[0].pod_uid == "b");
+  CHECK(chosen[0].why.message ==
+        "The node was low on resource: pids. Threshold quantity: 14k, available: 3. ");
 }

@@ -11,6 +11,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
+#include "services/kubelet/node/process_limit.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -89,6 +90,7 @@ Machine read_machine(const std::string& path, const std::string& image_path) {
                            ::access("/sys/kernel/security/apparmor", F_OK) == 0 &&
                            ::access("/sbin/apparmor_parser", X_OK) == 0;
   out.memory_available_bytes = meminfo_bytes("MemAvailable");
+  out.processes_of_pods = count_processes_of_pods();
   out.disk = disk_space(path).value_or(DiskSpace());
   out.image_disk = disk_space(image_path).value_or(out.disk);
   utsname names{};

@@ -19,6 +19,7 @@ struct Machine {
   DiskSpace disk;        // the disk with the kubelet's root folder
   DiskSpace image_disk;  // the disk with the images and containers
   std::int64_t memory_available_bytes = 0;
+  std::int64_t processes_of_pods = 0;
   std::string machine_id, boot_id, system_uuid, kernel, os_image, architecture;
 };
 

@@ -75,8 +75,11 @@ v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Mac
   condition(out, old, "DiskPressure", pressure.disk,
             pressure.disk ? "KubeletHasDiskPressure" : "KubeletHasNoDiskPressure",
             pressure.disk ? "kubelet has disk pressure" : "kubelet has no disk pressure", now_ms);
-  condition(out, old, "PIDPressure", false, "KubeletHasSufficientPID", "kubelet has sufficient PID available",
-            now_ms);
+  condition(
+      out, old, "PIDPressure", pressure.processes,
+      pressure.processes ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID",
+      pressure.processes ? "kubelet has insufficient PID available" : "kubelet has sufficient PID available",
+      now_ms);
   condition(out, old, "Ready", not_ready.empty(), not_ready.empty() ? "KubeletReady" : "KubeletNotReady",
             not_ready.empty() ? "kubelet is posting ready status" : not_ready, now_ms);
   out.addresses = {{"InternalIP", options.node_ip}, {"Hostname", options.node_name}};

@@ -1,5 +1,6 @@
 #include "services/kubelet/node/pressure.h"
 
+#include <algorithm>
 #include <map>
 
 #include "libs/common/base/strings.h"
@@ -33,7 +34,8 @@ Result<EvictionHard> parse_eviction_hard(const std::string& text) {
                                                      {"nodefs.available", &out.disk},
                                                      {"nodefs.inodesFree", &out.disk_files},
                                                      {"imagefs.available", &out.image_disk},
-                                                     {"imagefs.inodesFree", &out.image_disk_files}};
+                                                     {"imagefs.inodesFree", &out.image_disk_files},
+                                                     {"pid.available", &out.processes}};
   if (trim(text).empty()) return out;
   for (const std::string& part : split(text, ',')) {
     const std::size_t sign = part.find('<');
@@ -42,7 +44,8 @@ Result<EvictionHard> parse_eviction_hard(const std::string& text) {
       return make_error(ErrorCode::kInvalidArgument,
                         "--eviction-hard: \"" + part +
                             "\" is not SIGNAL<AMOUNT with one of the signals memory.available, "
-                            "nodefs.available, nodefs.inodesFree, imagefs.available, imagefs.inodesFree");
+                            "nodefs.available, nodefs.inodesFree, imagefs.available, imagefs.inodesFree, "
+                            "pid.available");
     }
     COX_ASSIGN_OR_RETURN(*signal->second, parse_threshold(std::string(trim(part.substr(sign + 1)))));
   }
@@ -53,8 +56,11 @@ std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& ma
   using Of = Shortage::Of;
   const DiskSpace &disk = machine.disk, &images = machine.image_disk;
   const bool same = disk.device == images.device;
+  const std::int64_t pids = most_processes(machine.capacity);
   std::vector<Shortage> out = {
       {Of::kMemory, limits.memory.of(machine.capacity.memory_bytes), machine.memory_available_bytes},
+      {Of::kProcesses, limits.processes.of(pids),
+       std::max<std::int64_t>(0, pids - machine.processes_of_pods)},
       {Of::kBytes, limits.disk.of(disk.bytes), disk.free_bytes, true, same},
       {Of::kBytes, limits.image_disk.of(images.bytes), images.free_bytes, same, true}};
   if (disk.files > 0)
@@ -68,14 +74,15 @@ std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& ma
 Pressure pressure_of(const EvictionHard& limits, const Machine& machine) {
   Pressure out;
   for (const Shortage& s : shortages_of(limits, machine))
-    (s.what == Shortage::Of::kMemory ? out.memory : out.disk) = true;
+    (s.is_of_disk() ? out.disk : s.what == Shortage::Of::kMemory ? out.memory : out.processes) = true;
   return out;
 }
 
 Pressure LastingPressure::update(const Pressure& seen, std::int64_t now_ms) {
   if (seen.memory) memory_until_ms_ = now_ms + kTransitionMs;
   if (seen.disk) disk_until_ms_ = now_ms + kTransitionMs;
-  return {now_ms < memory_until_ms_, now_ms < disk_until_ms_};
+  if (seen.processes) processes_until_ms_ = now_ms + kTransitionMs;
+  return {now_ms < memory_until_ms_, now_ms < disk_until_ms_, now_ms < processes_until_ms_};
 }
 
 std::map<std::string, std::string> allocatable(const Machine& machine, const EvictionHard& limits,

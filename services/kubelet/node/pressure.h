@@ -1,4 +1,4 @@
-// Detects when a node has too little memory or disk left (--eviction-hard). Pure.
+// Detects when a node has too little memory, disk or PIDs left (--eviction-hard). Pure.
 #pragma once
 
 #include <cstdint>
@@ -21,13 +21,14 @@ struct Threshold {
   }
 };
 
-// The defaults are those of Kubernetes. As in Kubernetes, a signal that the flag omits has no limit.
+// The defaults are those of Kubernetes, which has none for PIDs. As in Kubernetes, a signal that the flag
+// omits has no limit. pid.available counts the PIDs that the pods may still take, without the node's reserve.
 struct EvictionHard {
-  Threshold memory, disk, disk_files, image_disk, image_disk_files;
+  Threshold memory, disk, disk_files, image_disk, image_disk_files, processes;
 };
 inline constexpr const char* kDefaultEvictionHard =
     "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,"
-    "imagefs.available<15%,imagefs.inodesFree<5%";
+    "imagefs.available<15%,imagefs.inodesFree<5%,pid.available<10%";
 Result<EvictionHard> parse_eviction_hard(const std::string& text);
 
 // Pods may request the capacity minus the thresholds, so pods that stay within their requests cause no
@@ -41,6 +42,7 @@ std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& ma
 struct Pressure {
   bool memory = false;
   bool disk = false;
+  bool processes = false;
 };
 Pressure pressure_of(const EvictionHard& limits, const Machine& machine);
 
@@ -50,7 +52,7 @@ class LastingPressure {
   Pressure update(const Pressure& seen, std::int64_t now_ms);
 
  private:
-  std::int64_t memory_until_ms_ = 0, disk_until_ms_ = 0;
+  std::int64_t memory_until_ms_ = 0, disk_until_ms_ = 0, processes_until_ms_ = 0;
 };
 
 }  // namespace coxswain::kubelet

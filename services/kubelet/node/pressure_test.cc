@@ -18,6 +18,16 @@ TEST_CASE("a node is short of disk below the limits of --eviction-hard") {
     CHECK(pressure_of(usual, machine).memory);
     CHECK_FALSE(pressure_of(usual, machine).disk);
   }
+  SECTION("PIDs") {
+    machine.capacity.processes = 40'000;  // the pods may have 30,000
+    machine.processes_of_pods = 27'000;
+    CHECK_FALSE(pressure_of(usual, machine).processes);
+    ++machine.processes_of_pods;
+    CHECK(LastingPressure().update(pressure_of(usual, machine), 0).processes);
+    CHECK_FALSE(pressure_of(usual, machine).disk);
+    machine.processes_of_pods = 30'012;  // the kernel lets processes enter a full cgroup
+    CHECK_FALSE(pressure_of(parse_eviction_hard("").value(), machine).processes);
+  }
   SECTION("the disk of images") {
     machine.image_disk.free_bytes = 149;
     CHECK(pressure_of(usual, machine).disk);

@@ -30,6 +30,11 @@ std::string pods_group(const std::string& groups) {
   return path.size() >= 2 && is_pods_group(path[1]) ? found.root + "/" + path[1] : "";
 }
 
+std::int64_t count_processes_of_pods() {
+  const std::string group = find_pods_group();
+  return group.empty() ? 0 : parse_int64(trim(read_file(group + "/pids.current").value_or(""))).value_or(0);
+}
+
 std::string end_together_file(const std::string& groups) {
   const GroupFolder found = find_control_group(groups, "memory");
   const std::string container = container_group(found.path);

@@ -19,6 +19,9 @@ std::string pods_group(const std::string& groups);
 // Sets the limit if it is not set. `process` may belong to any container of any pod.
 Result<void> limit_processes(pid_t process, std::int64_t most);
 
+// Counts the processes and threads of all pods.
+std::int64_t count_processes_of_pods();
+
 // Pure. Returns the cgroup v2 file that makes the OOM killer kill all processes of a container together, or
 // "" if there is none. `groups` is the same as for pods_group().
 std::string end_together_file(const std::string& groups);

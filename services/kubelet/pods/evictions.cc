@@ -28,17 +28,19 @@ std::int64_t Evictions::look() {
   const Subjects pods = subjects();
   // The node is read after the pods, so its numbers include the space that cleared pods have freed.
   const std::vector<Shortage> shortages = options_.shortages ? options_.shortages() : std::vector<Shortage>();
-  if (std::all_of(shortages.begin(), shortages.end(),
-                  [](const auto& s) { return s.what == Shortage::Of::kMemory; }))
+  if (std::ranges::none_of(shortages, &Shortage::is_of_disk))
     disk_shortage_ = 0;
   else if (disk_shortage_ == 0)
     disk_shortage_ = ++disk_shortages_;
   if (disk_shortage_ == 0) wait_.reset();
   if (shortages.empty()) said_spared_ = false;
   begin_measurements(pods);
-  if (waits_for_victims(pods)) return options_.eviction_ms;
+  // Without free PIDs, no pod can run a probe or serve a request, so the next eviction must follow quickly.
+  const bool lacks_pids = std::ranges::contains(shortages, Shortage::Of::kProcesses, &Shortage::what);
+  const std::int64_t pause_ms = options_.eviction_ms / (lacks_pids ? 10 : 1);
+  if (waits_for_victims(pods)) return pause_ms;
   for (const Shortage& shortage : shortages) {
-    if (shortage.what != Shortage::Of::kMemory && waits_for_counts(pods)) return options_.eviction_ms / 10;
+    if (shortage.is_of_disk() && waits_for_counts(pods)) return options_.eviction_ms / 10;
     const std::vector<Eviction> chosen = relieve(shortage, candidates(shortage, pods));
     if (chosen.empty()) continue;
     for (const Eviction& eviction : chosen) {
@@ -47,7 +49,7 @@ std::int64_t Evictions::look() {
     }
     victims_until_ms_ = now_ms() + kVictimPatienceMs;
     wait_.reset();
-    return options_.eviction_ms;
+    return pause_ms;
   }
   wait_.reset();
   if (!shortages.empty() && !std::exchange(said_spared_, true)) {
@@ -154,6 +156,10 @@ std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Sub
     if (shortage.what == Shortage::Of::kMemory) {
       out.push_back(
           {subject.pod.get(), subject.over, measure_memory(*subject.pod, *subject.footprint, volumes_)});
+      continue;
+    }
+    if (shortage.what == Shortage::Of::kProcesses) {
+      out.push_back({subject.pod.get(), subject.over, measure_processes(*subject.footprint)});
       continue;
     }
     const std::lock_guard lock(mutex_);

@@ -247,6 +247,21 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
   return out;
 }
 
+PodUse measure_processes(const Footprint& footprint) {
+  PodUse out;
+  for (const Footprint::Container& c : footprint.containers) {
+    if (c.running) out.containers.push_back({{.processes = count_processes(groups_of(c))}, c.name, true});
+  }
+  return out;
+}
+
+std::int64_t count_processes(const std::string& groups, const std::string& mount) {
+  const GroupFolder found = find_control_group(groups, "pids", mount);
+  const std::string container = container_group(found.path);
+  if (container.empty()) return 0;
+  return parse_int64(trim(read_file(found.root + container + "/pids.current").value_or(""))).value_or(0);
+}
+
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount) {
   const Group group = memory_group(groups, mount);
   return group.folder.empty() ? 0 : working_set_in(group.folder).value_or(0);

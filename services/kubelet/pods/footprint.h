@@ -1,5 +1,5 @@
-// Measures the disk and memory usage of a pod. Measuring never asks the container runtime, which may be slow
-// when the node is under resource pressure.
+// Measures the disk, memory and PIDs that a pod uses. Measuring never asks the container runtime, which may
+// be slow when the node is under resource pressure.
 #pragma once
 
 #include <sys/types.h>
@@ -49,6 +49,11 @@ void add_deleted_files(PodUse& use, const Footprint& footprint, const std::strin
 
 // Reads a few small files for each container, and asks the kernel for the sandbox's IPC memory.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
+
+// Reads two small files for each container.
+PodUse measure_processes(const Footprint& footprint);
+// The processes and threads in the container of a process. The arguments are those of working_set_bytes().
+std::int64_t count_processes(const std::string& groups, const std::string& mount = kGroupsMount);
 
 // The deleted files that processes have open or mapped. Each counts once.
 struct DeletedFiles {

@@ -55,6 +55,9 @@ TEST_CASE("the memory of a container is read in both versions of control groups"
   CHECK(working_set_bytes("0::/coxswain.slice/docker-abc.scope/init.scope\n", mount) == 4600);
   CHECK(working_set_bytes("0::/user.slice/docker-abc.scope\n", mount) == 0);
   CHECK(working_set_bytes("", mount) == 0);
+  std::ofstream(second / "pids.current") << "12\n";
+  CHECK(count_processes("0::/coxswain.slice/docker-abc.scope/init.scope\n", mount) == 12);
+  CHECK(count_processes("0::/user.slice/docker-abc.scope\n", mount) == 0);
   std::filesystem::remove_all(mount);
 }
 
