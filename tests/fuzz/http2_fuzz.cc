@@ -2,8 +2,10 @@
 // bytes are divided. The first byte chooses the size of the pieces.
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "libs/common/base/check.h"
 #include "libs/http/http2_session.h"
@@ -34,11 +36,20 @@ std::string transcript(std::string_view bytes, std::size_t piece) {
   return all;
 }
 
+// nghttp2 allows further stream resets whenever a new second begins. Its releases differ in the clock.
+std::pair<std::time_t, std::time_t> current_seconds() {
+  timespec monotonic{};
+  ::clock_gettime(CLOCK_MONOTONIC, &monotonic);
+  return {std::time(nullptr), monotonic.tv_sec};
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
-  COX_CHECK(transcript(bytes, size) == transcript(bytes, 1u + data[0]));
+  const auto began = current_seconds();
+  const bool is_same = transcript(bytes, size) == transcript(bytes, 1u + data[0]);
+  COX_CHECK(is_same || current_seconds() != began);
   return 0;
 }
