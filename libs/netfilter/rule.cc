@@ -34,7 +34,9 @@ const PayloadField& place_of(PacketField field) {
                                              {NFT_PAYLOAD_LL_HEADER, 0, 5, "group of ether daddr"},
                                              {NFT_PAYLOAD_NETWORK_HEADER, 8, 6, "arp saddr ether"},
                                              {NFT_PAYLOAD_NETWORK_HEADER, 14, 4, "arp saddr ip"},
-                                             {NFT_PAYLOAD_TRANSPORT_HEADER, 13, 1, "tcp flags"}};
+                                             {NFT_PAYLOAD_TRANSPORT_HEADER, 13, 1, "tcp flags"},
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 6, 2, "ip frag-off"},
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 9, 1, "ip protocol"}};
   return kPlaces[static_cast<int>(field)];
 }
 

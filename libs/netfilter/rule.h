@@ -28,6 +28,8 @@ enum class PacketField {
   kArpSender,
   kArpSenderAddress,  // IPv4
   kTcpFlags,          // 1 byte
+  kFragment,          // IPv4: the flags and the offset, 2 bytes
+  kIpProtocol,        // IPv4, 1 byte; unlike LoadProtocol, it works for all fragments
 };
 
 struct LoadField {

@@ -170,5 +170,5 @@ TEST_CASE("the pod with the most processes is evicted when the node is short of 
   REQUIRE(chosen.size() == 1);
   CHECK(chosen[0].pod_uid == "b");
   CHECK(chosen[0].why.message ==
-        "The node was low on resource: pids. Threshold quantity: 14k, available: 3. ");
+        "The node was low on resource: pids. Threshold quantity: 14000, available: 3. ");
 }

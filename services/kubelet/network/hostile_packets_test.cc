@@ -502,6 +502,31 @@ TEST_CASE("a pod cannot become the IPv6 router of the node or of another pod") {
 }
 
 // A tagged frame would bypass the IPv4 rules on the bridge, and the receiver ignores the tag of VLAN 0.
+TEST_CASE("a pod can send UDP in fragments, but not TCP") {
+  if (!own_network()) return;
+  const Network net;
+  auto ports = PodPorts::open(kBridge);
+  REQUIRE(ports.ok());
+  REQUIRE((*ports)->bind(net.attacker.process(), "02:42:0a:f4:00:06", "10.244.0.6/24").ok());
+  for (const auto& [protocol, number] : {std::pair{"11", IPPROTO_UDP}, {"06", IPPROTO_TCP}}) {
+    const Descriptor receiver(socket_in(net.victim.process(), AF_INET, SOCK_RAW, number));
+    // As TCP, this is a SYN. As UDP, it is a datagram of 40 bytes without a checksum.
+    const std::string addresses = address_bytes(kAttacker) + address_bytes(kVictim);
+    std::string segment = bytes_of("9c401b5b00280000000000005002ffff00000000") + std::string(20, '\0');
+    segment.replace(16, 2, checksum(addresses + bytes_of("00060028") + segment));
+    for (const auto& [place, part] :
+         {std::pair{"2000", segment.substr(0, 32)}, {"0004", segment.substr(32)}}) {
+      const std::string ip = bytes_of("4500") +
+                             netfilter::big_endian_16(static_cast<std::uint16_t>(20 + part.size())) +
+                             bytes_of(std::string("0001") + place + "40" + protocol);
+      net.attacker.send("02420af4000502420af400060800" +
+                        hex_encode(ip + checksum(ip + addresses) + addresses + part));
+    }
+    pollfd waiting{receiver.get(), POLLIN, 0};
+    CHECK(::poll(&waiting, 1, number == IPPROTO_UDP ? 30'000 : 300) == (number == IPPROTO_UDP ? 1 : 0));
+  }
+}
+
 TEST_CASE("a pod cannot hide a packet behind a VLAN tag") {
   if (!own_network()) return;
   const Network net;

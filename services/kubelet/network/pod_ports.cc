@@ -37,6 +37,17 @@ Rule ether_type_is(std::uint16_t type) {
   return {LoadEtherType{0}, Compare{Compare::kEqual, 0, big_endian_16(type)}};
 }
 
+// With a packet socket, a pod can ask for a checksum in the place of the destination port. The node writes it
+// when it fragments the packet again, after the NetworkPolicies have allowed the original port. TCP adapts
+// its segments to the path, so it needs no fragments.
+Rule is_tcp_fragment() {
+  const std::string none = big_endian_16(0);
+  return ether_type_is(ETH_P_IP) +
+         Rule{LoadField{PacketField::kIpProtocol, 0},
+              Compare{Compare::kEqual, 0, std::string(1, IPPROTO_TCP)}, LoadField{PacketField::kFragment, 0},
+              Bits{0, big_endian_16(0x3fff), none}, Compare{Compare::kNotEqual, 0, none}};
+}
+
 Rule belongs_to_pod(PacketField hardware_address, PacketField address) {
   return {LoadInputInterface{0}, LoadField{hardware_address, 1}, LoadField{address, 3}, InSet{"pods", 0}};
 }
@@ -97,6 +108,7 @@ Transaction pod_port_rules(const PodAddresses& pods) {
       AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, kBeforeTheBridge}},
       AddChain{"input", Hook{Hook::kInput, Hook::kFilter, kBeforeTheBridge}}, AddChain{"from_pod", {}},
       AddRule{"prerouting", from_pod + Rule{Verdict{Verdict::kGoto, "from_pod"}}},
+      AddRule{"from_pod", is_tcp_fragment() + drop},
       AddRule{"from_pod", ether_type_is(ETH_P_IP) +
                               belongs_to_pod(PacketField::kSender, PacketField::kSourceAddress) + accept},
       AddRule{"from_pod", ether_type_is(ETH_P_ARP) +
