@@ -137,16 +137,19 @@ FlowCounts pod_flows_to_forget(const FlowCounts& of_pods, std::size_t most) {
   // table has no room for the reserve of a pod that has used up both.
   const std::size_t share = most / 8;
   FlowCounts out;
-  Senders open, closed;
-  for (const auto kind :
-       {FlowCounts::kConnected, FlowCounts::kDatagrams, FlowCounts::kBeginning, FlowCounts::kClosed}) {
+  Senders open;
+  for (const auto kind : {FlowCounts::kConnected, FlowCounts::kDatagrams, FlowCounts::kBeginning}) {
     for (const auto& [pod, flows] : of_pods.of[kind]) {
-      std::size_t& kept = (kind == FlowCounts::kClosed ? closed : open)[pod];
+      std::size_t& kept = open[pod];
       const std::size_t fitting = std::min(flows, share - kept);
       kept += fitting;
       if (flows > fitting) out.of[kind][pod] = flows - fitting;
     }
   }
+  // All pods have one share for closed flows, because a client of an Ingress leaves them at many pods.
+  const Senders& closed = of_pods.of[FlowCounts::kClosed];
+  const std::size_t all_closed = beyond(closed, 0);
+  out.of[FlowCounts::kClosed] = take_from_largest(closed, all_closed - std::min(all_closed, share));
   return out;
 }
 

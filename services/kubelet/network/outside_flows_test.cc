@@ -46,11 +46,12 @@ TEST_CASE("a nearly full table loses the least important flows first, starting w
   CHECK(forgotten.of[FlowCounts::kConnected].empty());
 }
 
-TEST_CASE("a pod keeps an eighth of a nearly full table for open flows, and another one for closed flows") {
+TEST_CASE(
+    "in a nearly full table, each pod keeps an eighth for open flows, and all pods one for closed flows") {
   using S = std::unordered_map<std::uint64_t, std::size_t>;
   const FlowCounts of_pods{
       {S{{1, 400}, {2, 1600}}, S{{1, 100}, {3, 10}}, S{{1, 100}, {3, 200}}, S{{1, 200}, {3, 300}, {4, 900}}}};
-  const FlowCounts forgotten{{S{{2, 1200}}, S{{3, 10}}, S{{3, 100}}, S{{4, 500}}}};
+  const FlowCounts forgotten{{S{{1, 200}, {2, 1400}}, S{{3, 10}}, S{{3, 100}}, S{{4, 500}}}};
   CHECK(pod_flows_to_forget(of_pods, 3200).of == forgotten.of);
 }
 

@@ -57,6 +57,8 @@ TEST_CASE("only a privileged container can read the interrupts and change the se
   CHECK(read("/proc/interrupts").empty());
   CHECK_THAT(read("/proc/mounts"),
              Catch::Contains(" /proc/sys proc ro,") && Catch::Contains(" /proc/locks "));
+  if (std::filesystem::exists("/proc/pressure"))
+    CHECK_THAT(read("/proc/mounts"), Catch::Contains(" /proc/pressure proc ro,"));
   spec.privileged = true;  // it cannot start on a test machine that lacks a capability
   for (const char* list : {"MaskedPaths", "ReadonlyPaths"})
     CHECK_FALSE(docker_create_body(spec).find_path({"HostConfig", list}));

@@ -28,8 +28,10 @@ inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/s
   return out;
 }
 
+// Unlike in Kubernetes, /proc/pressure is among them. The kernel closes the triggers that programs write
+// there so slowly that a container with thousands of them takes minutes to end.
 inline std::vector<std::string> read_only_paths() {
-  return {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"};
+  return {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/pressure", "/proc/sys", "/proc/sysrq-trigger"};
 }
 
 }  // namespace coxswain::kubelet
