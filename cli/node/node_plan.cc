@@ -117,9 +117,8 @@ std::string disk_warning(const NodeOptions& options, std::uint64_t free_bytes, s
   if (free_bytes >= total_bytes / 100 * 15 || std::ranges::any_of(options.kubelet_flags, sets_thresholds))
     return {};
   return "warning: less than 15 % of the disk is free, so the kubelet may refuse pods. Free disk space, or "
-         "run this command again with --kubelet-arg "
-         "'eviction-hard=memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,pid.available<10%"
-         "'";
+         "run this command again with --kubelet-arg 'eviction-hard="
+         "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,pid.available<10%'";
 }
 
 std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const NodeMachine& machine) {

@@ -43,8 +43,8 @@ bool has_only_conditions(const Item& object, std::initializer_list<std::string_v
   return std::ranges::is_permutation(types, found);
 }
 
-// Most pods of a large workload are ready, and need not be parsed. Neither must thousands of healthy nodes,
-// or definitions, which are large.
+// Most pods of a large workload are ready, and need not be parsed. The same holds for healthy nodes, which
+// are many, and for definitions, which are large.
 bool is_plainly_healthy(const Item& object, std::int64_t now_ms) {
   const std::string_view kind = object.string("kind");
   if (object.is_deleted()) return false;

@@ -97,7 +97,10 @@ void LocalVolumes::look_at_deleted(const std::stop_token& stop) {
   client::ListOptions mine;
   mine.label_selector = api::deleted_on_node_selector(node_);
   const auto read = client_.for_each(volumes(), "", mine, [&](const json::Value& volume) {
-    if (is_ready_for_removal(volume) && api::is_on_disk_of(volume, node_))
+    // Another finalizer may keep a volume in this list after this node has done its part.
+    const json::Array& finalizers = json::list_at_path(volume, {"metadata", "finalizers"});
+    if (json::has_string(finalizers, api::kLocalFinalizer) && is_ready_for_removal(volume) &&
+        api::is_on_disk_of(volume, node_))
       names.push_back(volume.get_string_path({"metadata", "name"}));
   });
   if (!read.ok() && rounds_ % kLooksForEachList == 0)

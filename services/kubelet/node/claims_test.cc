@@ -12,7 +12,8 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string deleted_volume(const std::string& name) {
-  return R"({"metadata":{"name":")" + name + R"(","uid":"u","deletionTimestamp":"2027-01-01T00:00:00Z"},
+  return R"({"metadata":{"name":")" + name + R"(","uid":"u","finalizers":["coxswain.io/local-volume"],
+      "deletionTimestamp":"2027-01-01T00:00:00Z"},
       "spec":{"persistentVolumeReclaimPolicy":"Delete","csi":{"driver":"local.coxswain.io","volumeHandle":")" +
          name +
          R"("},"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[
