@@ -23,10 +23,14 @@ constexpr int kLooksForEachList = 12;
 
 client::ResourceInfo volumes() { return client::resource_of<v1::PersistentVolume>(); }
 
+bool has_finalizer(const json::Value& object, std::string_view name) {
+  return json::has_string(json::list_at_path(object, {"metadata", "finalizers"}), name);
+}
+
 // While the volume has its protection, its claim still exists, and pods may use the files.
 bool is_ready_for_removal(const json::Value& volume) {
   return volume.find_path({"metadata", "deletionTimestamp"}) != nullptr &&
-         !json::has_string(json::list_at_path(volume, {"metadata", "finalizers"}), api::kVolumeProtection);
+         !has_finalizer(volume, api::kVolumeProtection);
 }
 
 }  // namespace
@@ -44,7 +48,7 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
   // A deleted claim is usable only while it has the protection finalizer. Otherwise its files could be
   // deleted while the pod runs.
   if (claim->find_path({"metadata", "deletionTimestamp"}) != nullptr &&
-      !json::has_string(json::list_at_path(*claim, {"metadata", "finalizers"}), api::kClaimProtection))
+      !has_finalizer(*claim, api::kClaimProtection))
     return failed("is being deleted");
   const std::string volume_name = claim->get_string_path({"spec", "volumeName"});
   if (volume_name.empty() || claim->get_string_path({"status", "phase"}) != "Bound")
@@ -98,8 +102,7 @@ void LocalVolumes::look_at_deleted(const std::stop_token& stop) {
   mine.label_selector = api::deleted_on_node_selector(node_);
   const auto read = client_.for_each(volumes(), "", mine, [&](const json::Value& volume) {
     // Another finalizer may keep a volume in this list after this node has done its part.
-    const json::Array& finalizers = json::list_at_path(volume, {"metadata", "finalizers"});
-    if (json::has_string(finalizers, api::kLocalFinalizer) && is_ready_for_removal(volume) &&
+    if (has_finalizer(volume, api::kLocalFinalizer) && is_ready_for_removal(volume) &&
         api::is_on_disk_of(volume, node_))
       names.push_back(volume.get_string_path({"metadata", "name"}));
   });
