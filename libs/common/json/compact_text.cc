@@ -35,10 +35,11 @@ inline std::uint64_t mask_of(Block block, char wanted) {
 // The positions of the structural characters in 64 bytes of text.
 struct Marks {
   static constexpr std::size_t kBytes = 64;
-  std::uint64_t quotes = 0, backslashes = 0, opening = 0, closing = 0;
+  std::uint64_t quotes = 0, backslashes = 0, opening = 0, closing = 0, commas = 0;
 };
 
-inline Marks marks_at(std::string_view text, std::size_t at) {
+// It is always inlined, so that each caller computes only the masks that it uses.
+[[gnu::always_inline]] inline Marks marks_at(std::string_view text, std::size_t at) {
   Marks marks;
 #pragma GCC unroll 4
   for (std::size_t i = 0; i < Marks::kBytes; i += kBlock) {
@@ -48,6 +49,7 @@ inline Marks marks_at(std::string_view text, std::size_t at) {
     marks.backslashes |= mask_of(block, '\\') << i;
     marks.opening |= mask_of(curly, '{') << i;
     marks.closing |= mask_of(curly, '}') << i;
+    marks.commas |= mask_of(block, ',') << i;
   }
   return marks;
 }
@@ -69,6 +71,22 @@ inline std::uint64_t between_quotes(std::uint64_t quotes) {
   return quotes;
 }
 
+// Finds the strings in consecutive parts of a text.
+class Strings {
+ public:
+  // Returns a mask of the bytes that belong to strings.
+  std::uint64_t in_next(const Marks& marks) {
+    const std::uint64_t escaped = escaped_bytes(marks.backslashes, begins_escaped_);
+    begins_escaped_ = (marks.backslashes & ~escaped) >> 63 != 0;
+    const std::uint64_t strings = between_quotes((marks.quotes & ~escaped) ^ (begins_in_string_ ? 1 : 0));
+    begins_in_string_ = strings >> 63 != 0;
+    return strings;
+  }
+
+ private:
+  bool begins_escaped_ = false, begins_in_string_ = false;
+};
+
 }  // namespace
 
 std::size_t next_quote_or_backslash(std::string_view text, std::size_t at) {
@@ -82,20 +100,27 @@ std::size_t next_quote_or_backslash(std::string_view text, std::size_t at) {
 
 std::size_t behind_container(std::string_view text, std::size_t at) {
   std::int64_t depth = 0;
-  bool begins_escaped = false, begins_in_string = false;
+  Strings strings;
   for (; at < text.size(); at += Marks::kBytes) {
     const Marks marks = marks_at(text, at);
-    const std::uint64_t escaped = escaped_bytes(marks.backslashes, begins_escaped);
-    begins_escaped = (marks.backslashes & ~escaped) >> 63 != 0;
-    const std::uint64_t strings = between_quotes((marks.quotes & ~escaped) ^ (begins_in_string ? 1 : 0));
-    begins_in_string = strings >> 63 != 0;
-    for (std::uint64_t left = (marks.opening | marks.closing) & ~strings; left != 0; left &= left - 1) {
+    const std::uint64_t brackets = (marks.opening | marks.closing) & ~strings.in_next(marks);
+    for (std::uint64_t left = brackets; left != 0; left &= left - 1) {
       const int bracket = std::countr_zero(left);
       depth += static_cast<std::int64_t>(marks.opening >> bracket & 1) * 2 - 1;
       if (depth == 0) return at + bracket + 1;
     }
   }
   return text.size();
+}
+
+std::size_t count_items(std::string_view text) {
+  std::size_t count = 0;
+  Strings strings;
+  for (std::size_t at = 0; at < text.size(); at += Marks::kBytes) {
+    const Marks marks = marks_at(text, at);
+    count += std::popcount((marks.opening | marks.commas) & ~strings.in_next(marks));
+  }
+  return count;
 }
 
 }  // namespace coxswain::json

@@ -13,6 +13,9 @@ std::size_t next_quote_or_backslash(std::string_view text, std::size_t at);
 // Returns the position after the object or list that begins at `at`.
 std::size_t behind_container(std::string_view text, std::size_t at);
 
+// Counts the members and elements at all levels. An empty object or list counts as if it had one.
+std::size_t count_items(std::string_view text);
+
 // The string that begins with the quote at `at`, as it is written.
 inline std::string_view string_at(std::string_view text, std::size_t at) {
   std::size_t end = next_quote_or_backslash(text, at + 1);

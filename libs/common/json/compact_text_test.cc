@@ -11,6 +11,7 @@ TEST_CASE("the end of a value is found wherever its escapes and brackets lie in 
     for (std::size_t padding = 0; padding < 140; ++padding) {
       const std::string content = std::string(padding, 'x') + tricky, quoted = '"' + content + '"';
       CHECK(string_at(quoted + R"(,"next")", 0) == content);
+      CHECK(count_items("{" + quoted + ":[" + quoted + R"(,1],"a":{}})") == 5);
       for (const std::string& value :
            {quoted, "[" + quoted + "]", "{" + quoted + ":[{},[" + quoted + "],1]}"}) {
         CAPTURE(value);

@@ -22,6 +22,7 @@
 #include "libs/registry/request/user_places.h"
 #include "libs/registry/request/worker_pool.h"
 #include "libs/registry/system/event_shares.h"
+#include "libs/registry/system/surcharges.h"
 #include "libs/registry/write/parsed_objects.h"
 #include "libs/registry/write/turns.h"
 #include "libs/store/store.h"
@@ -50,6 +51,7 @@ struct Core {
   AccountTokens account_tokens{store, options.token_issuers};
   WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
+  Surcharges surcharges{store};
   Metrics metrics;
   HealthResults health_results;
   const std::int64_t started_unix_ms = clock.unix_ms();

@@ -1,6 +1,7 @@
 // Keeps one namespace from filling the store, even if it has no ResourceQuota (decision 0116).
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -13,6 +14,12 @@ namespace coxswain::registry {
 // and report the status of its pods.
 constexpr std::uint64_t share_of_namespace(std::uint64_t free_bytes, bool is_small_change) {
   return (is_small_change ? 7 : 3) * free_bytes;
+}
+
+// Concurrent writes can exceed a share before their surcharges are counted (system/surcharges.h). So
+// surcharges never take all of the free bytes, or these writes would lock out the small namespaces.
+constexpr std::uint64_t free_after_surcharges(std::uint64_t free_bytes, std::uint64_t surcharges) {
+  return std::max(free_bytes - std::min(free_bytes, surcharges), free_bytes / 64);
 }
 
 // Returns 403 if the write would take its namespace beyond its share. `attempt.txn` must be complete.

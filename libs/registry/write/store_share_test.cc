@@ -1,3 +1,4 @@
+#include "libs/common/base/sleep.h"
 #include "libs/registry/test_cluster.h"
 #include "libs/store/health.h"
 
@@ -106,6 +107,56 @@ TEST_CASE("one namespace cannot fill the store") {
     CHECK(cluster.as_tenant("POST", "greedy/configmaps", SmallStore::object_with("new", 40'000))->status() ==
           201);
   }
+}
+
+// It has 6 KB of text, and 4,000 values.
+std::string dense_account(const std::string& name) {
+  std::string list;
+  for (int i = 0; i < 2000; ++i) list += "{},";
+  return R"({"metadata":{"name":")" + name + R"("},"imagePullSecrets":[)" + list + "{}]}";
+}
+
+TEST_CASE("objects with many short values use up the share of their namespace sooner") {
+  SmallStore cluster;
+  const auto create = [&](const std::string& ns, const std::string& body) {
+    return cluster.as_tenant("POST", ns + "/serviceaccounts", body);
+  };
+  const auto eventually = [](const auto& holds) {
+    for (int i = 0; i < 200; ++i, sleep_for_ms(50, {})) {
+      if (holds()) return true;
+    }
+    return false;
+  };
+  const std::string padded =
+      R"({"metadata":{"name":"padded","annotations":{"a":")" + std::string(20'000, 'a') + R"("}}})";
+  REQUIRE(create("greedy", padded)->status() == 201);
+  // An administrator's writes count, too, and so do those through another api-server. They exceed the share.
+  for (int i = 0; i < 60; ++i)
+    cluster.json("POST", "/api/v1/namespaces/greedy/serviceaccounts", 201,
+                 dense_account("a" + std::to_string(i)));
+  int number = 0;
+  const auto add_one = [&] {
+    return create("greedy", R"({"metadata":{"name":"b)" + std::to_string(++number) + R"("}})");
+  };
+  REQUIRE(eventually([&] { return add_one()->status() == 403; }));
+  CHECK_THAT(add_one()->body(), Catch::Contains("KiB of that for having many short values"));
+  CHECK(cluster.used_part() < 0.1);
+
+  CHECK(cluster.as_tenant("POST", "modest/configmaps", SmallStore::object_with("a", 99'000))->status() ==
+        201);
+  // This update makes the text shorter.
+  CHECK(cluster.as_tenant("PUT", "greedy/serviceaccounts/padded", dense_account("padded"))->status() == 403);
+  CHECK(cluster.as_tenant("PATCH", "greedy/serviceaccounts/padded", R"({"metadata":{"annotations":null}})")
+            ->status() == 200);
+
+  const bool by_deleting = GENERATE(true, false);
+  for (int i = 0; i < 30; ++i) {
+    const std::string path = "greedy/serviceaccounts/a" + std::to_string(i);
+    const auto answer = by_deleting ? cluster.as_tenant("DELETE", path)
+                                    : cluster.as_tenant("PATCH", path, R"({"imagePullSecrets":null})");
+    CHECK(answer->status() == 200);
+  }
+  CHECK(eventually([&] { return add_one()->status() == 201; }));
 }
 
 }  // namespace
