@@ -101,11 +101,10 @@ class Claims {
       case ClaimStep::Kind::kMakeVolume:
         break;
     }
-    if (has_many_deleted_volumes(claim->metadata.namespace_)) {
-      warn(*claim,
-           "Too many deleted volumes of this namespace wait for their nodes. Start these nodes. If a node is "
-           "gone for good, remove the finalizer coxswain.io/local-volume from its Terminating "
-           "PersistentVolumes");
+    if (has_many_deleted_volumes(claim->metadata.namespace_, claim->selected_node)) {
+      warn(*claim, "Too many deleted volumes of this namespace wait for the node " + claim->selected_node +
+                       ". Start that node. If it is gone for good, remove the finalizer "
+                       "coxswain.io/local-volume from its Terminating PersistentVolumes");
       return Requeue::after(kDeletedVolumesMs);
     }
     // Users can write any node name into the annotation, but only an existing node can delete its volume
@@ -148,13 +147,15 @@ class Claims {
          message});
   }
 
-  // A deleted volume stays until its node has removed the files, and no quota counts it meanwhile.
-  bool has_many_deleted_volumes(const std::string& ns) const {
+  // A deleted volume stays until its node has removed the files, and no quota counts it meanwhile. The limit
+  // is for each node, so that a broken or hostile node cannot block the claims on other nodes.
+  bool has_many_deleted_volumes(const std::string& ns, const std::string& node) const {
     constexpr std::ptrdiff_t kMostDeleted = 100;
     const std::string prefix = ns + "/";
     return std::ranges::count_if(volumes_.list(), [&](const auto& volume) {
              return volume->metadata.deleting && volume->driver == api::kLocalDriver &&
-                    !volume->is_protected && volume->claim.starts_with(prefix);
+                    !volume->is_protected && volume->claim.starts_with(prefix) &&
+                    std::ranges::contains(volume->nodes, node);
            }) >= kMostDeleted;
   }
 

@@ -76,7 +76,7 @@ TEST_CASE("a reserved volume is free again when its claim takes another one") {
   }
 }
 
-TEST_CASE("a namespace gets no new volume while a hundred deleted ones wait for their nodes") {
+TEST_CASE("a namespace gets no new volume on a node for which a hundred deleted ones wait") {
   TestCluster cluster;
   const std::string volumes = "/api/v1/persistentvolumes";
   for (int i = 0; i < 100; ++i) {
@@ -86,30 +86,36 @@ TEST_CASE("a namespace gets no new volume while a hundred deleted ones wait for 
                          R"(","finalizers":["coxswain.io/local-volume"]},"spec":{)"
                          R"("capacity":{"storage":"1"},"accessModes":["ReadWriteOnce"],)"
                          R"("csi":{"driver":"local.coxswain.io","volumeHandle":"v"},)"
+                         R"("nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[)"
+                         R"({"key":"kubernetes.io/hostname","operator":"In","values":["slow"]}]}]}},)"
                          R"("claimRef":{"namespace":"default","name":"old","uid":"gone"}}})");
     cluster.api.json("DELETE", volumes + "/" + name, 200);
     cluster.api.json("PATCH", volumes + "/" + name, 200,
                      R"({"metadata":{"finalizers":["coxswain.io/local-volume"]}})",
                      "application/merge-patch+json");
   }
-  cluster.api.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":"n"}})");
+  for (const std::string node : {"slow", "other"})
+    cluster.api.json("POST", "/api/v1/nodes", 201, R"({"metadata":{"name":")" + node + R"("}})");
   cluster.api.json("POST", "/apis/storage.k8s.io/v1/storageclasses", 201,
                    R"({"metadata":{"name":"own"},"volumeBindingMode":"WaitForFirstConsumer",)"
                    R"("provisioner":"coxswain.io/local"})");
-  const auto claims = [](const std::string& ns) {
-    return "/api/v1/namespaces/" + ns + "/persistentvolumeclaims";
+  const auto create_claim = [&](const std::string& ns, const std::string& node) {
+    const std::string claims = "/api/v1/namespaces/" + ns + "/persistentvolumeclaims";
+    cluster.api.json("POST", claims, 201,
+                     R"({"metadata":{"name":")" + node +
+                         R"(","annotations":{"volume.kubernetes.io/selected-node":")" + node +
+                         R"("}},"spec":{"storageClassName":"own","accessModes":["ReadWriteOnce"],)"
+                         R"("resources":{"requests":{"storage":"1"}}}})");
+    return claims + "/" + node;
   };
-  for (const char* ns : {"default", "kube-system"})
-    cluster.api.json(
-        "POST", claims(ns), 201,
-        R"({"metadata":{"name":"c","annotations":{"volume.kubernetes.io/selected-node":"n"}},"spec":{)"
-        R"("storageClassName":"own","accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1"}}}})");
+  create_claim("default", "slow");
+  const std::string bound[] = {create_claim("default", "other"), create_claim("kube-system", "slow")};
   cluster.run("persistent_volume_claim");
-  CHECK(eventually([&] {
-    return cluster.api.json("GET", claims("kube-system") + "/c", 200).get_string_path({"status", "phase"}) ==
-           "Bound";
-  }));
-  CHECK(cluster.api.json("GET", volumes, 200).find("items")->as_array().size() == 101);
+  for (const std::string& claim : bound)
+    CHECK(eventually([&] {
+      return cluster.api.json("GET", claim, 200).get_string_path({"status", "phase"}) == "Bound";
+    }));
+  CHECK(cluster.api.json("GET", volumes, 200).find("items")->as_array().size() == 102);
 }
 
 }  // namespace

@@ -612,6 +612,10 @@ TEST_CASE("a pod's containers share its process limit, and the node reserves a q
   CHECK(most_processes(pod_from(R"({"initContainers":[{"name":"i"},{"name":"s","restartPolicy":"Always"}],
                                     "containers":[{"name":"a"},{"name":"b"},{"name":"c"}]})"),
                        node) == 2'001);
+  CHECK(most_processes(
+            pod_from(R"({"initContainers":[{"name":"s","restartPolicy":"Always"},{"name":"i"},{"name":"j"}],
+                                    "containers":[{"name":"a"}],"shareProcessNamespace":true})"),
+            node) == 2'001);
   node.processes = 4'000'000;
   CHECK(most_processes(pod_from(R"({"containers":[{"name":"a"}]})"), node) == 16'385);
 }

@@ -144,9 +144,11 @@ std::int64_t most_of_user(const NodeCapacity& node) { return node.processes / 8 
 
 std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node) {
   constexpr std::int64_t kMostOfPod = 16'384;
-  const auto sidecars =
-      std::count_if(pod.spec.initContainers.begin(), pod.spec.initContainers.end(), api::is_sidecar);
-  const auto together = static_cast<std::int64_t>(pod.spec.containers.size()) + sidecars;
+  const auto sidecars = std::ranges::count_if(pod.spec.initContainers, api::is_sidecar);
+  // In a shared PID namespace, a sidecar can keep the zombies of the init containers that have ended.
+  const bool keeps_zombies = sidecars > 0 && pod.spec.shareProcessNamespace.value_or(false);
+  const auto together =
+      std::ssize(pod.spec.containers) + (keeps_zombies ? std::ssize(pod.spec.initContainers) : sidecars);
   return std::min(kMostOfPod, node.processes / 4) / std::max<std::int64_t>(together, 1) + 1;
 }
 

@@ -151,6 +151,7 @@ bool Evictions::waits_for_counts(const Subjects& pods) {
 // out if it arrived too late, or if its measurement is queued behind that of another finished pod.
 std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
+  ProcessCensus census;
   for (const auto& [uid, subject] : pods) {
     if (victims_.contains(uid)) continue;  // a slow victim must not block further evictions
     if (shortage.what == Shortage::Of::kMemory) {
@@ -159,7 +160,8 @@ std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Sub
       continue;
     }
     if (shortage.what == Shortage::Of::kProcesses) {
-      out.push_back({subject.pod.get(), subject.over, measure_processes(*subject.footprint)});
+      out.push_back(
+          {subject.pod.get(), subject.over, measure_processes(*subject.pod, *subject.footprint, census)});
       continue;
     }
     const std::lock_guard lock(mutex_);

@@ -75,6 +75,12 @@ bool for_each_entry(const std::string& folder, const std::stop_token& stop,
   return any;
 }
 
+// `process` is its folder in /proc.
+std::optional<std::uint64_t> pid_namespace_of(const std::string& process) {
+  struct stat file {};
+  return ::stat((process + "/ns/pid").c_str(), &file) == 0 ? std::optional(file.st_ino) : std::nullopt;
+}
+
 // Calls `visit` with "/proc/ID" of each thread. Where the kernel cannot compare descriptor tables, all
 // threads are assumed to share the table of the first thread.
 void for_each_thread(const std::string& process, const std::stop_token& stop,
@@ -247,8 +253,29 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
   return out;
 }
 
-PodUse measure_processes(const Footprint& footprint) {
+std::int64_t ProcessCensus::in_namespace_of(std::int64_t process) {
+  if (!by_inode_) {
+    by_inode_.emplace();
+    for_each_entry("/proc", {}, [this](const std::string& folder) {
+      struct stat threads {};
+      if (!parse_int64(folder.substr(folder.rfind('/') + 1)) ||
+          ::stat((folder + "/task").c_str(), &threads) != 0)
+        return;
+      // A folder has two links, and one more for each folder in it.
+      if (const auto inode = pid_namespace_of(folder))
+        (*by_inode_)[*inode] += static_cast<std::int64_t>(threads.st_nlink) - 2;
+    });
+  }
+  const auto inode = pid_namespace_of("/proc/" + std::to_string(process));
+  return inode ? (*by_inode_)[*inode] : 0;
+}
+
+PodUse measure_processes(const v1::Pod& pod, const Footprint& footprint, ProcessCensus& census) {
   PodUse out;
+  if (pod.spec.shareProcessNamespace.value_or(false)) {
+    for (const std::int64_t sandbox : footprint.sandbox_processes)
+      out.folder.processes += census.in_namespace_of(sandbox);
+  }
   for (const Footprint::Container& c : footprint.containers) {
     if (c.running) out.containers.push_back({{.processes = count_processes(groups_of(c))}, c.name, true});
   }

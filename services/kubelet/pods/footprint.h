@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <stop_token>
@@ -50,8 +51,18 @@ void add_deleted_files(PodUse& use, const Footprint& footprint, const std::strin
 // Reads a few small files for each container, and asks the kernel for the sandbox's IPC memory.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
 
-// Reads two small files for each container.
-PodUse measure_processes(const Footprint& footprint);
+// The processes and threads of each PID namespace, including zombies. The first call reads all of /proc.
+class ProcessCensus {
+ public:
+  std::int64_t in_namespace_of(std::int64_t process);
+
+ private:
+  std::optional<std::map<std::uint64_t, std::int64_t>> by_inode_;
+};
+
+// Reads two small files for each container. If the containers share their PID namespace, one of them can keep
+// the zombies of those that have ended. Only `census` finds these.
+PodUse measure_processes(const v1::Pod& pod, const Footprint& footprint, ProcessCensus& census);
 // The processes and threads in the container of a process. The arguments are those of working_set_bytes().
 std::int64_t count_processes(const std::string& groups, const std::string& mount = kGroupsMount);
 

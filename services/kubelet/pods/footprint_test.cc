@@ -7,8 +7,11 @@
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <thread>
@@ -59,6 +62,38 @@ TEST_CASE("the memory of a container is read in both versions of control groups"
   CHECK(count_processes("0::/coxswain.slice/docker-abc.scope/init.scope\n", mount) == 12);
   CHECK(count_processes("0::/user.slice/docker-abc.scope\n", mount) == 0);
   std::filesystem::remove_all(mount);
+}
+
+TEST_CASE("the zombies in a shared PID namespace count for their pod") {
+  int ready[2];
+  REQUIRE(::pipe(ready) == 0);
+  const auto sandbox = static_cast<pid_t>(::syscall(SYS_clone, CLONE_NEWPID | SIGCHLD, 0, 0, 0, 0));
+  if (sandbox == 0) {
+    for (int i = 0; i < 20; ++i) {
+      const auto child = static_cast<pid_t>(::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0));
+      if (child == 0) ::_exit(0);
+      siginfo_t ended;
+      ::waitid(P_PID, child, &ended, WEXITED | WNOWAIT);
+    }
+    ::close(ready[1]);
+    ::pause();
+  }
+  ::close(ready[1]);
+  char none = 0;
+  CHECK(::read(ready[0], &none, 1) == 0);
+  ::close(ready[0]);
+  if (sandbox < 0) {
+    WARN("skipped: a PID namespace needs root");
+    return;
+  }
+  v1::Pod pod;
+  const Footprint footprint{.containers = {}, .sandbox_processes = {sandbox}};
+  ProcessCensus census;
+  CHECK(measure_processes(pod, footprint, census).folder.processes == 0);
+  pod.spec.shareProcessNamespace = true;
+  CHECK(measure_processes(pod, footprint, census).folder.processes == 21);
+  ::kill(sandbox, SIGKILL);
+  ::waitpid(sandbox, nullptr, 0);
 }
 
 TEST_CASE("a deleted file counts once for as long as a process has it open") {
