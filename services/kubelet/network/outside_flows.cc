@@ -95,18 +95,20 @@ Result<std::set<std::uint64_t>> own_senders() {
 // The pod or other machine that a flow counts against.
 struct Owner {
   std::uint64_t sender;
-  bool is_pod;
+  bool is_pod;  // the servers of the node's closed connections also count as pods
 };
 
-// Returns nullopt for the node's own flows. The node's address as the source does not prove that the node
-// wants a flow: a client can end its entry and then provoke a packet, and a pod can keep any of its entries
-// from expiring.
+// Returns nullopt for the node's own open flows. The node's address as the source does not prove that the
+// node wants a flow: a client can end its entry and then provoke a packet, and a pod can keep any of its
+// entries from expiring.
 std::optional<Owner> owner_of(const Flow& flow, const netfilter::Range& pods,
                               const std::set<std::uint64_t>& own) {
   const auto is_own = [&](std::uint64_t sender) {
     return sender >> 24 == IN_LOOPBACKNET || own.contains(sender);
   };
   if (!is_own(sender_of(flow))) return Owner{sender_of(flow), pods.contains(flow.source)};
+  // Clients of an Ingress make the node open and close connections to any backend, also on other machines.
+  if (flow.closed) return Owner{flow.answers, true};
   if (!flow.source_ipv6.empty() || is_own(flow.answers)) return std::nullopt;
   const bool to_pod = pods.contains(flow.answers);
   if (!to_pod && !flow.picked_up) return std::nullopt;
@@ -224,7 +226,7 @@ std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()
             "net.netfilter.nf_conntrack_max",
             {{"flows", std::to_string(after)}});
       log_warning(
-          "the conntrack table was nearly full, so closed flows of pods or flows from other machines were "
+          "the conntrack table was nearly full, so closed flows or flows from other machines were "
           "deleted: raise net.netfilter.nf_conntrack_max if this is not an attack",
           {{"flows", std::to_string(forgotten)}});
     };

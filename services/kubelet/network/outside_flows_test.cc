@@ -221,6 +221,22 @@ TEST_CASE("closed connections are deleted before open ones") {
   CHECK(flows_where([](const netfilter::Flow& flow) { return flow.assured && !flow.closed; }) == 70);
 }
 
+TEST_CASE("the node's closed connections to other machines are deleted, and its open ones stay") {
+  if (!own_network()) return;
+  Node node;
+  node.server = bound(node.neighbour.process(), SOCK_STREAM, at(kClient, 7004));
+  REQUIRE(::listen(node.server.get(), 100) == 0);
+  node.connect(::getpid(), kOwnAddress, kClient, 80);
+  node.held.clear();
+  const auto is_closed = [](const netfilter::Flow& flow) { return flow.closed; };
+  for (int i = 0; i < 6000 && flows_where(is_closed) < 80; ++i)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  node.connect(::getpid(), kOwnAddress, kClient, 40);
+  REQUIRE(make_room(kPods, 128).ok());
+  CHECK(flows_where(is_closed) <= 16);
+  CHECK(flows_where([](const netfilter::Flow& flow) { return flow.assured && !flow.closed; }) == 40);
+}
+
 TEST_CASE("IPv6 flows are deleted, too, because they share the table") {
   if (!own_network()) return;
   const Node node;
