@@ -106,6 +106,28 @@ class ControllerBuilder {
     return *this;
   }
 
+  // Like watches(), for a change that can concern thousands of objects. Listing them for each change would
+  // occupy the handler threads that all informers share. So `subject(change)` only returns a key that begins
+  // with the namespace, or "" for none. A separate thread then calls the member function `keys` of the
+  // reconciler, once for all recent changes with that subject.
+  template <typename T>
+  ControllerBuilder& watches_for_many(std::string (*subject)(const client::Change<T>&),
+                                      std::vector<std::string> (Reconciler::*keys)(const std::string&)
+                                          const) {
+    constexpr std::int64_t kGatherMs = 50;
+    Controller& controller = loop_->controller();
+    Controller& subjects = loop_->add_part(
+        controller.name() + "-changes",
+        [&controller, &reconciler = loop_->reconciler(), keys](const std::string& key) -> ReconcileResult {
+          for (const std::string& affected : (reconciler.*keys)(key)) controller.enqueue(affected);
+          return Requeue::none();
+        });
+    informers_.get<T>().add_handler([&subjects, subject](const client::Change<T>& change) {
+      if (const std::string key = subject(change); !key.empty()) subjects.enqueue_after(key, kGatherMs);
+    });
+    return *this;
+  }
+
   // Enqueues `key` when the controller starts, for a controller that reconciles everything under one key.
   ControllerBuilder& begins_with(const std::string& key) {
     loop_->controller().enqueue(key);

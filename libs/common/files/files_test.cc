@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include <fcntl.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -116,10 +117,24 @@ TEST_CASE("files: a tree may be deeper than the limits on path length and descri
     REQUIRE(next);
     at = std::move(next);
   }
+  // The kernel merges equal events that follow each other, so the moves must separate the reads.
+  const Descriptor events(::inotify_init1(IN_NONBLOCK));
+  REQUIRE(::inotify_add_watch(events.get(), (scratch.path + "/deep").c_str(), IN_ACCESS | IN_MOVED_TO) >= 0);
   const auto removed = remove_tree(scratch.path + "/deep");
   INFO((removed.ok() ? "" : removed.error().message));
   CHECK(removed.ok());
   CHECK_FALSE(fs::exists(scratch.path + "/deep"));
+  // A user can make each read of the top folder slow.
+  int reads_of_top = 0;
+  alignas(inotify_event) char buffer[4096];
+  for (ssize_t size = 0; (size = ::read(events.get(), buffer, sizeof buffer)) > 0;) {
+    for (const char* next = buffer; next < buffer + size;) {
+      const auto* event = reinterpret_cast<const inotify_event*>(next);
+      reads_of_top += (event->mask & IN_ACCESS) != 0 && event->len == 0 ? 1 : 0;
+      next += sizeof *event + event->len;
+    }
+  }
+  CHECK((reads_of_top > 0 && reads_of_top < 10));
 }
 
 TEST_CASE("files: nothing is deleted while something is mounted below, however the path is written") {

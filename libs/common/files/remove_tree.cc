@@ -35,6 +35,9 @@ class Remover {
     for (int pass = 0; pass < kMostPasses; ++pass) {
       COX_ASSIGN_OR_RETURN(const bool empty, clear(top.get(), 1));
       if (empty) break;
+      // Another pass for each of these folders could take hours: the top may have had millions of entries,
+      // and ext4 never shrinks a folder.
+      while (cleared_ < moved_) COX_RETURN_IF_ERROR(remove_entry(top_, moved_name(cleared_++), 1));
     }
     if (::unlinkat(parent, name.c_str(), AT_REMOVEDIR) != 0 && errno != ENOENT) return failed(name);
     return {};
@@ -88,10 +91,12 @@ class Remover {
     return failed(name);
   }
 
-  // Moves a folder that lies too deep to the top, where a later pass deletes it.
+  static std::string moved_name(std::uint64_t number) { return ".removing-" + std::to_string(number); }
+
+  // Moves a folder that lies too deep to the top, where it is deleted after this pass.
   Result<void> move_up(int folder, const std::string& name) {
     for (;;) {
-      const std::string fresh = ".removing-" + std::to_string(moved_++);
+      const std::string fresh = moved_name(moved_++);
       if (::renameat2(folder, name.c_str(), top_, fresh.c_str(), RENAME_NOREPLACE) == 0) return {};
       if (errno != EEXIST) return failed(name);
     }
@@ -99,7 +104,8 @@ class Remover {
 
   const std::string path_;
   int top_ = -1;
-  std::uint64_t moved_ = 0;
+  std::uint64_t moved_ = 0;    // the numbers that move_up() has used
+  std::uint64_t cleared_ = 0;  // how many of those have been dealt with
 };
 
 }  // namespace

@@ -51,7 +51,7 @@ struct Core {
   AccountTokens account_tokens{store, options.token_issuers};
   WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
-  Surcharges surcharges{store};
+  Surcharges surcharges{store, clock};
   Metrics metrics;
   HealthResults health_results;
   const std::int64_t started_unix_ms = clock.unix_ms();

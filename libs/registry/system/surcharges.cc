@@ -14,11 +14,15 @@ namespace coxswain::registry {
 namespace {
 
 // A value takes up to 360 bytes in all daemons of a machine together, and the store's quota allows them nine
-// times the counted bytes. An ordinary object has about 40 stored bytes for each value.
+// times the counted bytes.
 constexpr std::uint64_t kLeastBytesOfValue = 40;
 
+// Smaller surcharges of writes in flight cannot add up to much.
+constexpr std::uint64_t kLeastExpectedBytes = 8 << 10;
+constexpr std::int64_t kLongestWriteMs = 60'000;
+
 constexpr std::size_t kEventsAtATime = 1024;
-constexpr std::int64_t kBatchingMs = 5, kRetryMs = 250, kIdleMs = 60'000;
+constexpr std::int64_t kBatchingMs = 5, kRetryMs = 250;
 
 // The counting must go on when a Secret cannot be decrypted.
 store::Store& without_decryption(store::Store& store) {
@@ -28,16 +32,13 @@ store::Store& without_decryption(store::Store& store) {
 
 bool is_in_namespace(std::string_view key) { return std::ranges::count(key, '/') == 5; }
 
-std::uint64_t surcharge_of(std::string_view stored) {
-  return std::max<std::uint64_t>(bytes_for_values(stored), stored.size()) - stored.size();
-}
-
 }  // namespace
 
-std::uint64_t bytes_for_values(std::string_view stored) {
+std::uint64_t surcharge_of(std::string_view stored) {
   if (!stored.starts_with('{')) return 0;  // it is encrypted
   // No daemon keeps managedFields.
-  return (json::count_items(stored) - json::count_items(managed_fields_text(stored))) * kLeastBytesOfValue;
+  const std::size_t values = json::count_items(stored) - json::count_items(managed_fields_text(stored));
+  return std::max<std::uint64_t>(values * kLeastBytesOfValue, stored.size()) - stored.size();
 }
 
 void Surcharges::Counts::change(std::string_view key, std::uint64_t before, std::uint64_t now) {
@@ -49,13 +50,34 @@ void Surcharges::Counts::change(std::string_view key, std::uint64_t before, std:
   if (sum->second == 0) by_namespace.erase(sum);
 }
 
-Surcharges::Surcharges(store::Store& store) : store_(without_decryption(store)) {}
+std::uint64_t Surcharges::Counts::of(std::string_view ns) const {
+  const auto found = by_namespace.find(ns);
+  return found == by_namespace.end() ? 0 : found->second;
+}
 
-Surcharges::Sums Surcharges::sums(std::string_view ns) {
+Surcharges::Surcharges(store::Store& store, const Clock& clock)
+    : store_(without_decryption(store)), clock_(clock) {}
+
+void Surcharges::start() {
   const std::lock_guard lock(mutex_);
   if (!thread_.joinable()) thread_ = std::jthread([this](std::stop_token stop) { run(stop); });
-  const auto found = counts_.by_namespace.find(ns);
-  return {counts_.total, found == counts_.by_namespace.end() ? 0 : found->second};
+}
+
+void Surcharges::expect(std::string_view key, std::uint64_t bytes) {
+  if (bytes < kLeastExpectedBytes) return;
+  start();
+  const std::lock_guard lock(mutex_);
+  // Of several attempts to write one object, only one can be committed.
+  ExpectedWrite& write = expected_by_key_[std::string(key)];
+  bytes = std::max(bytes, write.bytes);
+  expected_.change(key, write.bytes, bytes);
+  write = {bytes, clock_.now_ms() + kLongestWriteMs};
+}
+
+Surcharges::Sums Surcharges::sums(std::string_view ns) const {
+  const std::lock_guard lock(mutex_);
+  const std::uint64_t expected = expected_.of(ns);
+  return {stored_.total + expected, stored_.of(ns) + expected};
 }
 
 Result<store::Revision> Surcharges::count_all(const std::stop_token& stop) {
@@ -67,8 +89,33 @@ Result<store::Revision> Surcharges::count_all(const std::stop_token& stop) {
     counts.change(entry->key, 0, surcharge_of(entry->value));
   }
   const std::lock_guard lock(mutex_);
-  counts_ = std::move(counts);
+  stored_ = std::move(counts);
   return all.revision;
+}
+
+void Surcharges::count(const store::Event& event) {
+  const std::string_view key = event.entry->key;
+  const std::uint64_t before = event.previous == nullptr ? 0 : surcharge_of(event.previous->value);
+  const std::uint64_t now = event.type == store::Event::Type::kPut ? surcharge_of(event.entry->value) : 0;
+  const std::lock_guard lock(mutex_);
+  stored_.change(key, before, now);
+  // The event may belong to an earlier and smaller write.
+  const auto write = expected_by_key_.find(key);
+  if (write == expected_by_key_.end() || now + kLeastExpectedBytes / 2 < before + write->second.bytes) return;
+  expected_.change(key, write->second.bytes, 0);
+  expected_by_key_.erase(write);
+}
+
+void Surcharges::forget_failed_writes() {
+  const std::int64_t now_ms = clock_.now_ms();
+  const std::lock_guard lock(mutex_);
+  if (now_ms < next_sweep_ms_) return;
+  next_sweep_ms_ = now_ms + kLongestWriteMs / 2;
+  std::erase_if(expected_by_key_, [&](const auto& write) {
+    if (now_ms < write.second.until_ms) return false;
+    expected_.change(write.first, write.second.bytes, 0);
+    return true;
+  });
 }
 
 // Returns an error if the watch has fallen behind.
@@ -77,18 +124,13 @@ Result<void> Surcharges::follow(const std::stop_token& stop) {
   COX_ASSIGN_OR_RETURN(const auto watcher, store_.watch(sealing::kObjectsPrefix, revision));
   while (!stop.stop_requested()) {
     COX_ASSIGN_OR_RETURN(const store::WatchBatch batch, watcher->poll(kEventsAtATime));
-    for (const auto& event : batch.events) {
-      const std::uint64_t before = event->previous == nullptr ? 0 : surcharge_of(event->previous->value);
-      const std::uint64_t now =
-          event->type == store::Event::Type::kPut ? surcharge_of(event->entry->value) : 0;
-      const std::lock_guard lock(mutex_);
-      counts_.change(event->entry->key, before, now);
-    }
+    for (const auto& event : batch.events) count(*event);
+    forget_failed_writes();
     if (!batch.events.empty()) continue;
     watcher->arm([weak = std::weak_ptr<Wake>(wake_)] {
       if (const std::shared_ptr<Wake> alive = weak.lock()) alive->wake();
     });
-    wake_->wait_ms(kIdleMs, stop);
+    wake_->wait_ms(kLongestWriteMs / 2, stop);
     sleep_for_ms(kBatchingMs, stop);
   }
   return {};

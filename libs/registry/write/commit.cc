@@ -292,8 +292,8 @@ Outcome plan_commit(Attempt& attempt) {
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
   COX_RETURN_IF_ERROR(check_utf8(attempt));
-  COX_RETURN_IF_ERROR(check_store_share(attempt));
   COX_RETURN_IF_ERROR(use_event_share(attempt, own));
+  COX_RETURN_IF_ERROR(check_store_share(attempt));  // last, because it expects the write to be committed
   return outcome;
 }
 

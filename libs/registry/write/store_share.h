@@ -16,7 +16,7 @@ constexpr std::uint64_t share_of_namespace(std::uint64_t free_bytes, bool is_sma
   return (is_small_change ? 7 : 3) * free_bytes;
 }
 
-// Concurrent writes can exceed a share before their surcharges are counted (system/surcharges.h). So
+// Writes through several api-servers can exceed a share before they are counted (system/surcharges.h). So
 // surcharges never take all of the free bytes, or these writes would lock out the small namespaces.
 constexpr std::uint64_t free_after_surcharges(std::uint64_t free_bytes, std::uint64_t surcharges) {
   return std::max(free_bytes - std::min(free_bytes, surcharges), free_bytes / 64);

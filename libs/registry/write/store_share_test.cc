@@ -159,5 +159,28 @@ TEST_CASE("objects with many short values use up the share of their namespace so
   CHECK(eventually([&] { return add_one()->status() == 201; }));
 }
 
+TEST_CASE("the surcharges of a transaction count together, and do not delay other namespaces") {
+  SmallStore cluster;
+  std::string requests;
+  for (int i = 0; i < 60; ++i)
+    requests += R"({"method":"POST","path":"/api/v1/namespaces/greedy/serviceaccounts","body":)" +
+                dense_account("a" + std::to_string(i)) + "},";
+  requests.pop_back();
+  const auto answer = cluster.send("POST", "/transaction/v1", R"({"requests":[)" + requests + "]}",
+                                   "application/json", {{"Impersonate-User", "tenant"}});
+  CHECK(answer->status() == 403);
+  cluster.fill("modest");
+  CHECK(cluster.used_part() == Approx(0.76).margin(0.02));
+}
+
+TEST_CASE("a namespace beyond its share cannot turn surcharges into stored bytes") {
+  SmallStore cluster;
+  REQUIRE(cluster.as_tenant("POST", "greedy/serviceaccounts", dense_account("a"))->status() == 201);
+  cluster.fill("greedy");
+  const std::string larger =
+      R"({"metadata":{"name":"a","annotations":{"a":")" + std::string(150'000, 'a') + R"("}}})";
+  CHECK(cluster.as_tenant("PUT", "greedy/serviceaccounts/a", larger)->status() == 403);
+}
+
 }  // namespace
 }  // namespace coxswain::registry

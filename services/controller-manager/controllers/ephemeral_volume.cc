@@ -43,6 +43,10 @@ std::vector<json::Value> ephemeral_claims(const json::Value& pod, const client::
   return claims;
 }
 
+std::string claim_if_gone(const client::Change<ClaimView>& change) {
+  return change.type == client::ChangeType::kDeleted ? client::key_of(*change.object) : "";
+}
+
 class EphemeralVolumes {
  public:
   explicit EphemeralVolumes(Context& context)
@@ -87,11 +91,9 @@ class EphemeralVolumes {
   }
 
   // A new pod of a StatefulSet must wait until the claim of its predecessor is gone.
-  std::vector<std::string> pods_that_lost(const client::Change<ClaimView>& change) const {
+  std::vector<std::string> pods_that_await(const std::string& claim) const {
     std::vector<std::string> keys;
-    if (change.type != client::ChangeType::kDeleted) return keys;
-    for (const PodPointer& pod : pods_.by_index(awaited_claims, client::key_of(*change.object)))
-      keys.push_back(client::key_of(*pod));
+    for (const PodPointer& pod : pods_.by_index(awaited_claims, claim)) keys.push_back(client::key_of(*pod));
     return keys;
   }
 
@@ -111,7 +113,7 @@ class EphemeralVolumes {
 std::unique_ptr<Loop> make_ephemeral_volume(Context& context) {
   return build_controller<EphemeralVolumes>(context, {.name = "ephemeral-volume"})
       .watches<PodView>(&EphemeralVolumes::key_if_ephemeral)
-      .watches<ClaimView>(&EphemeralVolumes::pods_that_lost)
+      .watches_for_many<ClaimView>(claim_if_gone, &EphemeralVolumes::pods_that_await)
       .loop();
 }
 

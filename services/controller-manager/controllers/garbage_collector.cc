@@ -493,6 +493,7 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
       if (found == nullptr) return Requeue::none();
       if (found->owners != object.owners) presence.clear();  // these answers are for other references
       object = *found;
+      enqueue(graph_.take_newly_awaited(uid));
       verdict = graph_.judge(uid, presence);
     }
     if (verdict.action != CollectionPlan::Action::kCheckOwners) break;

@@ -56,9 +56,9 @@ std::vector<std::string> GarbageGraph::upsert(GraphObject object) {
   }
   if (object.deleting && (object.foreground || object.orphan)) {
     affected.insert(object.uid);
-    if (object.foreground) {
-      for (auto& uid : dependents(object.uid)) affected.insert(std::move(uid));
-    }
+    const GraphObject* before = find(object.uid);
+    if (object.foreground && !(before != nullptr && before->deleting && before->foreground))
+      began_to_wait_.insert(object.uid);
   }
   const std::string uid = object.uid;
   objects_[uid] = std::move(object);
@@ -74,8 +74,13 @@ std::vector<std::string> GarbageGraph::erase(const std::string& uid) {
     if (known != nullptr && known->deleting && known->foreground) affected.push_back(owner.uid);
   }
   unlink(it->second);
+  began_to_wait_.erase(uid);
   objects_.erase(it);
   return affected;
+}
+
+std::vector<std::string> GarbageGraph::take_newly_awaited(const std::string& uid) {
+  return began_to_wait_.erase(uid) != 0 ? dependents(uid) : std::vector<std::string>();
 }
 
 // An owner must be cluster-scoped, or in the same namespace as its dependent.
@@ -114,8 +119,10 @@ CollectionPlan GarbageGraph::judge_deleting(const GraphObject& object) const {
   if (!object.foreground) return verdict;
   // Objects that own each other would wait for each other for ever. So a dependent that itself waits for this
   // object does not block its deletion.
+  static const TextSet kNone;
   const TextSet circle = waiting_for(object);
-  for (const auto& uid : dependents(object.uid)) {
+  const auto listed = dependents_.find(object.uid);
+  for (const std::string& uid : listed == dependents_.end() ? kNone : listed->second) {
     const GraphObject* dependent = find(uid);
     if (dependent == nullptr || !is_owner_of(object, *dependent) || circle.count(uid) != 0) continue;
     for (const auto& owner : dependent->owners) {

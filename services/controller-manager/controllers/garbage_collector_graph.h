@@ -52,6 +52,9 @@ class GarbageGraph {
   // Both functions return the uids of the objects that must be re-evaluated after the change.
   std::vector<std::string> upsert(GraphObject object);
   std::vector<std::string> erase(const std::string& uid);
+  // Call it before judge(). If the object has begun a foreground deletion since the last call, its dependents
+  // must be re-evaluated, too. upsert() does not return them, because a user can repeat that change quickly.
+  std::vector<std::string> take_newly_awaited(const std::string& uid);
 
   const GraphObject* find(const std::string& uid) const;  // nullptr: not known; valid until the next change
   std::vector<std::string> dependents(const std::string& uid) const;
@@ -70,6 +73,7 @@ class GarbageGraph {
 
   TextMap<GraphObject> objects_;  // by uid
   TextMap<TextSet> dependents_;   // owner uid -> uids
+  TextSet began_to_wait_;         // see take_newly_awaited()
 };
 
 }  // namespace coxswain::controllers

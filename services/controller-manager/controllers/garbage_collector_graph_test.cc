@@ -61,8 +61,22 @@ TEST_CASE("a change that affects neither owners nor deletion triggers no new ver
   owner.resource_version = "2";
   CHECK(graph.upsert(owner).empty());
   CHECK(graph.find("owner")->resource_version == "2");
-  owner.owners.clear();
-  CHECK(has(graph.upsert(owner), "child"));
+}
+
+TEST_CASE("changes of an owner that waits for its dependents do not list them each time") {
+  GarbageGraph graph;
+  auto owner = object("owner");
+  graph.upsert(owner);
+  graph.upsert(object("child", {"owner"}));
+  owner.deleting = true;
+  for (const bool foreground : {true, false, true}) {
+    owner.foreground = foreground;
+    CHECK_FALSE(has(graph.upsert(owner), "child"));
+  }
+  CHECK(has(graph.take_newly_awaited("owner"), "child"));
+  owner.owners = object("", {"other"}).owners;
+  CHECK_FALSE(has(graph.upsert(owner), "child"));
+  CHECK(graph.take_newly_awaited("owner").empty());
 }
 
 TEST_CASE("foreground: dependents first, then the owner") {
@@ -72,8 +86,8 @@ TEST_CASE("foreground: dependents first, then the owner") {
   graph.upsert(object("grandchild", {"child"}));
   auto owner = object("owner");
   owner.deleting = owner.foreground = true;
-  const auto affected = graph.upsert(owner);
-  CHECK((has(affected, "owner") && has(affected, "child")));
+  CHECK(has(graph.upsert(owner), "owner"));
+  CHECK(has(graph.take_newly_awaited("owner"), "child"));
   CHECK(graph.judge("owner", {}).action == Action::kNone);  // blocked
   CHECK(graph.judge("child", {}).action == Action::kDelete);
   CHECK(graph.judge("child", {}).policy == "Foreground");

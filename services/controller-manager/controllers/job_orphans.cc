@@ -12,6 +12,13 @@ namespace {
 
 using api::batch::v1::Job;
 
+// Returns the namespace and the uid of the Job.
+std::string job_if_ended(const client::Change<Job>& change) {
+  const Job& job = *change.object;
+  const bool has_ended = change.type == client::ChangeType::kDeleted || is_finished(job);
+  return has_ended ? client::object_key(job.metadata.namespace_, job.metadata.uid) : "";
+}
+
 class JobOrphans {
  public:
   explicit JobOrphans(Context& context)
@@ -33,12 +40,11 @@ class JobOrphans {
     return {client::key_of(pod)};
   }
 
-  // The pods of a Job that has just ended.
-  std::vector<std::string> left_by(const client::Change<Job>& change) const {
-    const Job& job = *change.object;
-    if (change.type != client::ChangeType::kDeleted && !is_finished(job)) return {};
+  // `job` is a result of job_if_ended().
+  std::vector<std::string> left_by(const std::string& job) const {
+    const auto [ns, uid] = client::split_key(job);
     std::vector<std::string> keys;
-    for (const PodPointer& pod : controlled_by(pods_, job.metadata.namespace_, job.metadata.uid)) {
+    for (const PodPointer& pod : controlled_by(pods_, ns, uid)) {
       if (pod->job && pod->job->tracked) keys.push_back(client::key_of(*pod));
     }
     return keys;
@@ -67,7 +73,7 @@ class JobOrphans {
 std::unique_ptr<Loop> make_job_orphans(Context& context) {
   return build_controller<JobOrphans>(context, {.name = "job-orphans"})
       .watches<PodView>(&JobOrphans::orphan)
-      .watches<Job>(&JobOrphans::left_by)
+      .watches_for_many<Job>(job_if_ended, &JobOrphans::left_by)
       .loop();
 }
 

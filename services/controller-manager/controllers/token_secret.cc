@@ -27,6 +27,11 @@ void from_json(const json::Value& value, AccountName& account) {
   account.metadata.labels.clear();
 }
 
+std::string account_if_new_or_gone(const client::Change<AccountName>& change) {
+  const bool is_same = change.old_object && change.old_object->metadata.uid == change.object->metadata.uid;
+  return is_same ? "" : client::key_of(*change.object);
+}
+
 // A view without the token itself.
 struct TokenSecret {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "Secret", kPlural = "secrets";
@@ -77,9 +82,9 @@ class TokenSecrets {
     return account.ok() && secret->needs_token ? fill(*secret, uid) : Requeue::none();
   }
 
-  std::vector<std::string> keys_of(const AccountName& account) const {
+  std::vector<std::string> secrets_of(const std::string& account) const {
     std::vector<std::string> keys;
-    for (const auto& secret : secrets_.by_index(account_of_secret, client::key_of(account)))
+    for (const auto& secret : secrets_.by_index(account_of_secret, account))
       keys.push_back(client::key_of(*secret));
     return keys;
   }
@@ -118,7 +123,7 @@ class TokenSecrets {
 std::unique_ptr<Loop> make_token_secret(Context& context) {
   return build_controller<TokenSecrets>(context, {.name = "serviceaccount-token"})
       .reconciles<TokenSecret>(kTokenSecrets)
-      .watches<AccountName>(&TokenSecrets::keys_of)
+      .watches_for_many<AccountName>(account_if_new_or_gone, &TokenSecrets::secrets_of)
       .loop();
 }
 

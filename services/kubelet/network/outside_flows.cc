@@ -92,10 +92,10 @@ Result<std::set<std::uint64_t>> own_senders() {
   return out;
 }
 
-// The pod or other machine that a flow counts against.
+// The pod, other machine or server that a flow counts against.
 struct Owner {
   std::uint64_t sender;
-  bool is_pod;  // the servers of the node's closed connections also count as pods
+  bool is_inside;  // the flow is a pod's, or a closed one of the node
 };
 
 // Returns nullopt for the node's own open flows. The node's address as the source does not prove that the
@@ -108,6 +108,7 @@ std::optional<Owner> owner_of(const Flow& flow, const netfilter::Range& pods,
   };
   if (!is_own(sender_of(flow))) return Owner{sender_of(flow), pods.contains(flow.source)};
   // Clients of an Ingress make the node open and close connections to any backend, also on other machines.
+  // All servers with IPv6 count as one.
   if (flow.closed) return Owner{flow.answers, true};
   if (!flow.source_ipv6.empty() || is_own(flow.answers)) return std::nullopt;
   const bool to_pod = pods.contains(flow.answers);
@@ -164,7 +165,7 @@ Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
     ++used;
     if (const auto owner = owner_of(flow, pods, own))
-      ++(owner->is_pod ? of_pods : outside).of[kind_of(flow)][owner->sender];
+      ++(owner->is_inside ? of_pods : outside).of[kind_of(flow)][owner->sender];
     return false;
   }));
   of_pods = is_crowded(used, most) ? pod_flows_to_forget(of_pods, most) : FlowCounts{};
@@ -173,12 +174,13 @@ Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   const auto is_chosen = [&](const Flow& flow) {
     const auto owner = owner_of(flow, pods, own);
     if (!owner) return false;
-    Senders& senders = (owner->is_pod ? of_pods : outside).of[kind_of(flow)];
+    Senders& senders = (owner->is_inside ? of_pods : outside).of[kind_of(flow)];
     const auto found = senders.find(owner->sender);
     if (found == senders.end() || found->second == 0) return false;
     --found->second;
-    if (owner->is_pod && !flow.closed) out.greedy_pods.insert(static_cast<netfilter::Address>(owner->sender));
-    if (!owner->is_pod && flow.assured) out.crowded.insert(flow.protocol);
+    if (owner->is_inside && !flow.closed)
+      out.greedy_pods.insert(static_cast<netfilter::Address>(owner->sender));
+    if (!owner->is_inside && flow.assured) out.crowded.insert(flow.protocol);
     return true;
   };
   COX_ASSIGN_OR_RETURN(out.forgotten, netfilter::forget_flows_with_ipv6(is_chosen));

@@ -2,7 +2,8 @@
 //
 // A fixed limit would not work: a few forged packets a second would use it up, and keep all legitimate
 // clients out. So other machines may use the table while it has free entries, and lose entries when it is
-// nearly full. A pod also loses entries if it has bypassed its connection limit (forwarding.h).
+// nearly full. A pod also loses entries if it has bypassed its connection limit (forwarding.h). The
+// closed connections of the node and of its pods share one limit.
 #pragma once
 
 #include <array>

@@ -272,6 +272,7 @@ std::int64_t ProcessCensus::in_namespace_of(std::int64_t process) {
 
 PodUse measure_processes(const v1::Pod& pod, const Footprint& footprint, ProcessCensus& census) {
   PodUse out;
+  // As for memory, an eviction takes the larger one of this number and the sum of the containers.
   if (pod.spec.shareProcessNamespace.value_or(false)) {
     for (const std::int64_t sandbox : footprint.sandbox_processes)
       out.folder.processes += census.in_namespace_of(sandbox);
