@@ -73,6 +73,9 @@ def test_servers_that_hang_do_not_delay_the_check_of_another(s):
     s.call("DELETE", f"{API_SERVICES}/v1.a1.test")
     patch(s, f"{API_SERVICES}/v1.a2.test", {"spec": {"service": {"name": "gone"}}})
     wait_for_reason(s, "a2.test", "ServiceNotFound")
+    wait_for_reason(s, "a3.test", "FailedDiscoveryCheck")
+    answer = s.call("GET", "/apis/a3.test/v1?timeout=2s")
+    check(answer.status == 503 and b"describe apiservice v1.a3.test" in answer.body, f"a request waited for the server: {answer.body}")
 
 
 def test_open_requests_to_one_server_leave_room_for_another(s):

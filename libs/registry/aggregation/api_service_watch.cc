@@ -31,6 +31,7 @@ namespace {
 
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
 constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the intervals between checks
+constexpr const char* kFailedCheck = "FailedDiscoveryCheck";
 constexpr std::int64_t kAnswerMs = 5'000;
 // The pause keeps api-servers that disagree about a status from overwriting each other in a tight loop.
 constexpr std::int64_t kPauseMs = 100;
@@ -185,7 +186,7 @@ struct ApiServiceWatch::Check {
     else
       found.resources = nullptr;
     if (!list.ok()) {
-      found = {available(false, "FailedDiscoveryCheck",
+      found = {available(false, kFailedCheck,
                          "failing or missing response from " + server.base_url + ": " + list.error().message),
                found.resources};
       return;
@@ -287,7 +288,8 @@ void ApiServiceWatch::publish() const {
     const json::Value& spec = spec_of(*known.object);
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
     apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.found.resources,
-                    known.found.has_openapi, known.found.openapi_v2});
+                    known.found.has_openapi, known.found.openapi_v2,
+ known.found.condition.get_string("reason") == kFailedCheck});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));

@@ -22,6 +22,7 @@ struct ExtensionApi {
   std::shared_ptr<const std::string> resources;
   bool has_openapi = false;                         // its server has a document at openapi_path()
   std::shared_ptr<const std::string> openapi_v2{};  // the text of its extension_part(), or null
+  bool has_failed_check = false;                    // its server did not answer the latest check
 
   std::string openapi_path() const { return "/openapi/v3/apis/" + group + "/" + version; }
   bool operator==(const ExtensionApi&) const = default;

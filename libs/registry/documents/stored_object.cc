@@ -211,11 +211,15 @@ api::ApiResult<json::Value> decode_stored(std::string_view bytes) {
 
 api::ApiResult<json::Value> decode_stored(const store::Entry& entry) { return decode_stored(entry.value); }
 
+api::ApiResult<void> check_depth(std::string_view bytes) {
+  if (!deeper_than(bytes, json::kMaxObjectDepth)) return {};
+  return api::bad_request("the object is nested more than " + std::to_string(json::kMaxObjectDepth) +
+                          " levels deep");
+}
+
 api::ApiResult<void> check_depth(const store::Txn& txn) {
   for (const store::Op& op : txn.ops) {
-    if (op.type == store::Op::Type::kPut && deeper_than(op.value, json::kMaxObjectDepth))
-      return api::bad_request("the object is nested more than " + std::to_string(json::kMaxObjectDepth) +
-                              " levels deep");
+    if (op.type == store::Op::Type::kPut) COX_RETURN_IF_ERROR(check_depth(op.value));
   }
   return {};
 }

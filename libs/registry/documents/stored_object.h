@@ -45,6 +45,7 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 // The last check before every commit. Refuses objects with more than json::kMaxObjectDepth levels (400),
 // because readers could not parse them.
 api::ApiResult<void> check_depth(const store::Txn& txn);
+api::ApiResult<void> check_depth(std::string_view bytes);  // the same for a dry run
 // Converts a stored object to the form in which this group and version serve it. A custom object is always
 // pruned, and gets the current defaults of the version that it is written in.
 json::Value served_with_defaults(const api::schema::Resource& resource, const Strategy& strategy,

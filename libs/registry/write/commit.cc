@@ -130,7 +130,9 @@ Outcome plan_create(Attempt& attempt) {
   if (operation.dry_run) {
     if (attempt.call.store().get(key).ok())
       return api::already_exists(attempt.call.group_resource(), operation.name);
-    COX_RETURN_IF_ERROR(check_size(attempt, encode(storage_form(attempt, operation.object)).bytes.size()));
+    const Encoded encoded = encode(storage_form(attempt, operation.object));
+    COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
+    COX_RETURN_IF_ERROR(check_depth(encoded.bytes));
     return std::optional(
         Written{.object = as_if_stored(attempt, std::move(operation.object)), .created = true});
   }
@@ -207,6 +209,7 @@ Outcome plan_update(Attempt& attempt) {
   if (!attempt.replaced.is_null()) attempt.managers.list = "";  // a successor inherits no managedFields
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
   if (operation.dry_run) {
+    if (operation.action != Action::kDelete) COX_RETURN_IF_ERROR(check_depth(encoded.bytes));
     operation.object = nullptr;
     Result<json::Value> answer = json::parse(answer_text);
     if (!answer.ok()) return api::bad_request("the object could not be stored: " + answer.error().message);
