@@ -253,7 +253,7 @@ bool Watch::tick_checks_access() const {
                                            kIdleTicks * call->core.options.bookmark_interval_ms);
 }
 
-void Watch::tick() {
+void Watch::catch_up() {
   if (over) return;
   if (call->core.stopping.load(std::memory_order_relaxed) || call->exchange->closed()) return finish();
   // Changes of other objects do not wake this watch, so it catches up here to get a current revision for
@@ -265,8 +265,19 @@ void Watch::tick() {
     bookmark(false, out);
     call->exchange->write(std::move(out));
   }
+}
+
+void Watch::tick() {
+  catch_up();
+  if (over) return;
   if (!call->core.store.stats().serving) end_without_quorum();
   schedule_tick();
+}
+
+// With a last bookmark, the client's next watch starts at a current revision.
+void Watch::time_out() {
+  if (bookmarks) catch_up();
+  finish();
 }
 
 // Ends the watch if the store has lost its quorum, because the client would silently miss the writes that
@@ -281,14 +292,16 @@ void Watch::end_without_quorum() {
   });
 }
 
-void Watch::schedule_tick() {
-  call->exchange->post(call->core.options.bookmark_interval_ms, [weak = weak_from_this()] {
+void Watch::schedule_tick() { schedule(call->core.options.bookmark_interval_ms, &Watch::tick); }
+
+void Watch::schedule(std::int64_t delay_ms, void (Watch::*step)()) {
+  call->exchange->post(delay_ms, [weak = weak_from_this(), step] {
     const std::shared_ptr<Watch> self = weak.lock();
     if (self == nullptr) return;
-    if (!self->tick_checks_access()) return self->tick();
+    if (!self->tick_checks_access()) return (*self.*step)();
     // A user can make the check of access slow with large roles, so it waits for that user's turn.
-    self->call->exchange->take_turn(0, [weak] {
-      if (const std::shared_ptr<Watch> due = weak.lock()) due->tick();
+    self->call->exchange->take_turn(0, [weak, step] {
+      if (const std::shared_ptr<Watch> due = weak.lock()) (*due.*step)();
     });
   });
 }

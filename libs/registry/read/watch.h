@@ -95,9 +95,12 @@ struct Watch : std::enable_shared_from_this<Watch> {
   api::Status never_given() const;
   void wait_for_events();
   bool tick_checks_access() const;
+  void catch_up();
   void tick();
+  void time_out();
   void end_without_quorum();
   void schedule_tick();
+  void schedule(std::int64_t delay_ms, void (Watch::*step)());  // `step` may call catch_up()
 
   // watch_reads.cc: what it reads from the store, and which objects it selects.
   Result<std::unique_ptr<store::Watcher>> watch_after(store::Revision after) const;

@@ -44,9 +44,7 @@ void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   const CallPtr call = watch->call;
   watch->begin();
   call->exchange->on_closed([watch] { watch->finish(); });
-  call->exchange->post(timeout_ms, [weak = std::weak_ptr<Watch>(watch)] {
-    if (const std::shared_ptr<Watch> self = weak.lock()) self->finish();
-  });
+  watch->schedule(timeout_ms, &Watch::time_out);
   watch->schedule_tick();
   if (!call->core.store.stats().serving) watch->end_without_quorum();
   if (const CustomKind* kind = custom_kind(*call->resource)) end_with_definition(watch, kind->definition);

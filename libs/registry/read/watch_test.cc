@@ -158,6 +158,15 @@ TEST_CASE("bookmarks advance with unrelated writes, so that an idle watch surviv
   CHECK(watch.seen() == Seen{"BOOKMARK " + before, "BOOKMARK " + after});
 }
 
+TEST_CASE("a watch that times out ends with a current bookmark") {
+  Cluster cluster;
+  WatchUnderTest watch(cluster, "&allowWatchBookmarks=true&timeoutSeconds=1&resourceVersion=" +
+                                    std::to_string(cluster.store->revision()));
+  cluster.json("POST", "/api/v1/namespaces", 201, map_named("elsewhere"));
+  watch.exchange->advance_ms(1'000);
+  CHECK(watch.seen() == Seen{"BOOKMARK " + std::to_string(cluster.store->revision())});
+}
+
 TEST_CASE("a bookmark comes after the events that it covers") {
   Options options;
   options.bookmark_interval_ms = 1'000;
