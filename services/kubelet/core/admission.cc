@@ -12,7 +12,7 @@
 #include "libs/api/rules/taints.h"
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/container_spec.h"
-#include "services/kubelet/core/disk_exemption.h"
+#include "services/kubelet/core/exemption.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -34,10 +34,9 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
         (type == "MemoryPressure" || type == "DiskPressure" || type == "PIDPressure"))
       conditions.push_back(type);
   }
-  const bool disk = std::ranges::contains(conditions, "DiskPressure");
-  if (conditions.empty() || (disk ? is_exempt_from_disk_pressure(pod) : is_critical(pod)))
-    return std::nullopt;
-  if (conditions == std::vector<std::string>{"MemoryPressure"}) {
+  const bool only_memory = conditions == std::vector<std::string>{"MemoryPressure"};
+  if (conditions.empty() || is_exempt_from_pressure(pod, only_memory)) return std::nullopt;
+  if (only_memory) {
     v1::Taint taint;
     taint.key = "node.kubernetes.io/memory-pressure";
     taint.effect = "NoSchedule";

@@ -216,6 +216,8 @@ TEST_CASE("a node under pressure takes no new pods") {
         Row{disk.c_str(), burstable.c_str(), "The node had condition: [DiskPressure]. "},
         Row{disk.c_str(), R"({"priority":2000000000})", "", "kube-system"},
         Row{disk.c_str(), R"({"priority":2000000000})", "The node had condition: [DiskPressure]. "},
+        Row{R"([{"type":"PIDPressure","status":"True"}])", R"({"priority":2000000000})",
+            "The node had condition: [PIDPressure]. "},
         Row{memory.c_str(), R"({"priority":2000000000})", ""},
         Row{both.c_str(), burstable.c_str(), "The node had condition: [DiskPressure MemoryPressure]. "},
         Row{memory.c_str(), "{}", "The node had condition: [MemoryPressure]. "},
@@ -425,18 +427,24 @@ TEST_CASE("a pod that may change packet rules is marked") {
   CHECK(marked(R"(,"securityContext":{"privileged":true})"));
 }
 
-TEST_CASE("containers get MKNOD and AUDIT_WRITE only if their spec asks for them") {
-  const auto dropped = [](const std::string& more) {
-    const v1::Pod pod = pod_with(R"({"containers":[{"name":"a")" + more + "}]}");
+TEST_CASE("containers get MKNOD, AUDIT_WRITE and NET_RAW only if their spec asks for them") {
+  const auto dropped = [](const std::string& more, bool host_network = false) {
+    v1::Pod pod = pod_with(R"({"containers":[{"name":"a")" + more + "}]}");
+    pod.spec.hostNetwork = host_network;
     const auto spec = container_spec(ContainerRequest{pod, pod.spec.containers[0]});
     REQUIRE(spec.ok());
     return spec->cap_drop;
   };
   using Names = std::vector<std::string>;
-  CHECK(dropped("") == Names{"MKNOD", "AUDIT_WRITE"});
+  CHECK(dropped("") == Names{"MKNOD", "AUDIT_WRITE", "NET_RAW"});
+  CHECK(dropped("", true) == Names{"MKNOD", "AUDIT_WRITE"});
   CHECK(dropped(R"(,"securityContext":{"capabilities":{"add":["SYS_PTRACE"],"drop":["KILL"]}})") ==
-        Names{"KILL", "MKNOD", "AUDIT_WRITE"});
-  CHECK(dropped(R"(,"securityContext":{"capabilities":{"add":["MKNOD"]}})") == Names{"AUDIT_WRITE"});
+        Names{"KILL", "MKNOD", "AUDIT_WRITE", "NET_RAW"});
+  CHECK(dropped(R"(,"securityContext":{"capabilities":{"add":["MKNOD"]}})") ==
+        Names{"AUDIT_WRITE", "NET_RAW"});
+  for (const std::string added : {"NET_RAW", "NET_ADMIN"})
+    CHECK(dropped(R"(,"securityContext":{"capabilities":{"add":[")" + added + R"("]}})") ==
+          Names{"MKNOD", "AUDIT_WRITE"});
   for (const char* own : {R"("privileged":true)", R"("capabilities":{"add":["ALL"]})"})
     CHECK(dropped(std::string(R"(,"securityContext":{)") + own + "}").empty());
 }

@@ -167,6 +167,10 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
   // AUDIT_WRITE: a program could write forged records into the node's audit log.
   for (const char* name : {"MKNOD", "AUDIT_WRITE"})
     if (!out.privileged && !adds_capability(in.container, name)) out.cap_drop.emplace_back(name);
+  // NET_RAW: with packet sockets, a program can bypass NetworkPolicies and its CPU limit (decision 0118).
+  const bool manages_networks = in.pod.spec.hostNetwork || adds_capability(in.container, "NET_ADMIN");
+  if (!out.privileged && !manages_networks && !adds_capability(in.container, "NET_RAW"))
+    out.cap_drop.emplace_back("NET_RAW");
 }
 
 // Returns the size in Go's JSON encoding, which runtimes use and which escapes more characters than required.

@@ -5,7 +5,7 @@
 
 #include "libs/api/meta/quantity.h"
 #include "libs/api/rules/resources.h"
-#include "services/kubelet/core/disk_exemption.h"
+#include "services/kubelet/core/exemption.h"
 #include "services/kubelet/core/pod_state.h"
 
 namespace coxswain::kubelet {
@@ -68,9 +68,9 @@ std::int64_t requested_by(const Shortage& shortage, const v1::Pod& pod) {
 // Returns the pods that may be evicted, the smallest first.
 std::vector<const Candidate*> not_spared(const Shortage& shortage, const std::vector<Candidate>& pods) {
   std::vector<std::pair<std::int64_t, const Candidate*>> sizes;
-  const auto is_exempt = shortage.is_of_disk() ? is_exempt_from_disk_pressure : is_critical;
+  const bool of_memory = shortage.what == Shortage::Of::kMemory;
   for (const Candidate& c : pods)
-    if (c.over || !is_exempt(*c.pod)) sizes.emplace_back(used_by(shortage, c), &c);
+    if (c.over || !is_exempt_from_pressure(*c.pod, of_memory)) sizes.emplace_back(used_by(shortage, c), &c);
   std::sort(sizes.begin(), sizes.end());
   std::int64_t left =
       std::min(shortage.threshold / 4, shortage.is_of_bytes() ? kMostSparedBytes : kMostSparedNumber);

@@ -79,7 +79,7 @@ struct Eviction {
 // - The resources of all finished or evicted pods are reclaimed.
 // - One other pod is evicted. Pods that use more than they request come first, then those with the lowest
 //   priority, then those that are furthest above their requests. Critical pods are spared: see
-//   disk_exemption.h for the disk.
+//   exemption.h for the disk and for PIDs.
 // - Nothing, because pods are not the cause: the smallest ones are always spared, as long as they use little
 //   together (decision 0030).
 std::vector<Eviction> relieve(const Shortage& shortage, const std::vector<Candidate>& pods);

@@ -171,4 +171,6 @@ TEST_CASE("the pod with the most processes is evicted when the node is short of 
   CHECK(chosen[0].pod_uid == "b");
   CHECK(chosen[0].why.message ==
         "The node was low on resource: pids. Threshold quantity: 14000, available: 3. ");
+  CHECK(relieve_among(shortage, {{.name = "a", .used_mib = 17'000, .priority = 2'000'000'000, .ns = "shop"}})
+            .size() == 1);
 }

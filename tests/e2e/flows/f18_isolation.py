@@ -18,7 +18,7 @@ VICTIM = """  terminationGracePeriodSeconds: 1
 """
 THIEF = """  terminationGracePeriodSeconds: 1
   containers:
-  - {name: c, image: "coxswain/e2e:1", command: [/bin/sleep, "1000"]}
+  - {name: c, image: "coxswain/e2e:1", command: [/bin/sleep, "1000"], securityContext: {capabilities: {add: [NET_RAW]}}}
 """
 
 
@@ -46,7 +46,10 @@ def answers(c, address, seconds):
 
 def test_no_pod_takes_the_address_of_another_one(c):
     c.apply("---\n".join([namespace(NS), namespace(OTHER), pod("victim", NS, VICTIM), pod("thief", OTHER, THIEF)]))
-    address = c.wait_ready(NS, None, 1)[0]["status"]["podIP"]
+    victim = c.wait_ready(NS, None, 1)[0]
+    address = victim["status"]["podIP"]
+    capabilities = int(c.pod_exec(victim, "/bin/sh", "-c", "grep CapBnd /proc/1/status").split()[1], 16)
+    check(capabilities & 1 << 13 == 0, "a container that does not add NET_RAW lacks it")
     wait_until("the victim answers", 10, lambda: c.curl(f"http://{address}:8080/cgi-bin/who"))
     thief = start_thief(c, address)
 
