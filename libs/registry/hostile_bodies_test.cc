@@ -79,7 +79,8 @@ TEST_CASE("the depth of an object is limited however the object is sent") {
   Cluster cluster;
   CHECK(cluster.send("POST", kRevisions, deep_revision("fits", json::kMaxObjectDepth))->status() == 201);
   CHECK(cluster.send("POST", kRevisions, deep_revision("deep", json::kMaxObjectDepth + 1))->status() == 400);
-  CHECK(cluster.send("POST", kRevisions + "?dryRun=All", deep_revision("deep", json::kMaxObjectDepth + 1))->status() == 400);
+  CHECK(cluster.send("POST", kRevisions + "?dryRun=All", deep_revision("deep", json::kMaxObjectDepth + 1))
+            ->status() == 400);
   CHECK(
       cluster.send("POST", kRevisions, deep_revision("deep", json::kMaxObjectDepth + 1), "application/yaml")
           ->status() == 400);

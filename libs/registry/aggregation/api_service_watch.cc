@@ -289,7 +289,7 @@ void ApiServiceWatch::publish() const {
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
     apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.found.resources,
                     known.found.has_openapi, known.found.openapi_v2,
- known.found.condition.get_string("reason") == kFailedCheck});
+                    known.found.condition.get_string("reason") == kFailedCheck});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));

@@ -57,7 +57,8 @@ api::ApiResult<Backend> find_backend(const Call& call) {
 
 bool has_failed_check(const Core& core, const json::Value& spec) {
   const std::shared_ptr<const ExtensionApis::Snapshot> snapshot = core.extensions->get();
-  const ExtensionApi* api = snapshot == nullptr ? nullptr : snapshot->find(spec.get_string("group"), spec.get_string("version"));
+  const ExtensionApi* api =
+      snapshot == nullptr ? nullptr : snapshot->find(spec.get_string("group"), spec.get_string("version"));
   return api != nullptr && api->has_failed_check;
 }
 
@@ -65,7 +66,10 @@ void handle(const CallPtr& call) {
   const json::Value spec = spec_for(call->core, call->request().path);
   // Clients with the older discovery ask every group, so a server that hangs would delay all their commands.
   if (has_failed_check(call->core, spec))
-    return respond_status(call, api::service_unavailable("service unavailable: `kubectl describe apiservice " + spec.get_string("version") + "." + spec.get_string("group") + "` says why"));
+    return respond_status(
+        call,
+        api::service_unavailable("service unavailable: `kubectl describe apiservice " +
+                                 spec.get_string("version") + "." + spec.get_string("group") + "` says why"));
   relay(call, call->core.extensions->places, find_backend,
         spec.get_string_path({"service", "namespace"}) + "/" + spec.get_string_path({"service", "name"}));
 }
