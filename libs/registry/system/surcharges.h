@@ -1,5 +1,5 @@
 // Daemons keep parsed copies of objects, in which each value takes memory however short it is. So an object
-// with many short values counts as larger than it is for the share of its namespace (decision 0116).
+// with many short values counts as larger than it is for the share of its namespace (decision 0119).
 #pragma once
 
 #include <cstdint>
