@@ -6,11 +6,14 @@
 #include <string>
 
 #include "cli/change_cause.h"
+#include "cli/connection/credential_plugin.h"
+#include "cli/kuberc/kuberc_file.h"
 #include "cli/plugins.h"
 #include "cli/program.h"
 #include "cli/ui/child.h"
 #include "cli/usage.h"
 #include "cli/warnings.h"
+#include "libs/common/base/strings.h"
 
 namespace coxswain::cli {
 namespace {
@@ -51,17 +54,31 @@ int run_command(const Command& command, const flags::Parsed& parsed, const Globa
   return 1;
 }
 
-int run_program(const std::vector<std::string>& words) {
+int run_program(std::vector<std::string> words) {
   const Command program = whole_program();
   if (const int code = become_plugin(program, words); code != 0) return code;
   GlobalOptions global;
-  const flags::Syntax syntax = program_syntax(program, global, words);
-  const flags::Parsed parsed = parse(syntax, words);
+  const Result<Preferences> loaded = load_preferences(words);
+  Preferences preferences = loaded.value_or({});
+  restrict_credential_plugins(preferences.plugins);
+  if (ui::take_mark_of_child()) preferences = {};
+  flags::Syntax syntax = program_syntax(program, global, words);
+  const CommandPreference* alias = expand_alias(preferences, syntax, words);
+  if (alias != nullptr) syntax = program_syntax(program, global, words);
+  const flags::Parsed parsed = parse(syntax, words, [&](const flags::Parsed& command) {
+    std::vector<std::string> names;
+    chosen_command(program, command, names);
+    return alias != nullptr ? alias->options : default_flags(preferences, join(names, " "));
+  });
   std::vector<std::string> names;
   const Command& command = chosen_command(program, parsed, names);
   own_change_cause() = make_change_cause(parsed.command(), words);
   ui::take_secrets_from_parent(global);
   using Outcome = flags::Parsed::Outcome;
+  // A mistake in the kuberc file must not stop local commands, such as those that start this machine's
+  // daemons.
+  if (!loaded.ok() && (command.connects || parsed.outcome == Outcome::kUnknownWord))
+    return fail(loaded.error());
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences
   if (parsed.outcome == Outcome::kUnknownWord)

@@ -38,6 +38,7 @@ void add_rare(flags::Syntax& syntax, GlobalOptions& g) {
   const flags::Flag rare[] = {
       {"--confirm-context", &g.confirm_context,
        "Allow changes in this protected context without a question; fail if another context is in use"},
+      {"--kuberc", &g.kuberc, "File with aliases and default flags (default: $KUBERC, then ~/.kube/kuberc)"},
       {"--cluster", &g.cluster, "Cluster of the kubeconfig, instead of the context's"},
       {"--user", &g.user, "User of the kubeconfig, instead of the context's"},
       {"-s,--server", &g.server, "URL of the api-server"},

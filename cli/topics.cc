@@ -21,7 +21,7 @@ constexpr HelpTopic kHelpTopics[] = {
     {"Access", "auth who-can certificate"},
     {"Nodes", "node cordon uncordon drain taint"},
     {"The cluster", "cluster cluster-info store"},
-    {"Settings", "use config plugin options completion manual version help"},
+    {"Settings", "use config kuberc plugin options completion manual version help"},
 };
 
 }  // namespace

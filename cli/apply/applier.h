@@ -20,6 +20,7 @@ struct ApplyOptions {
   bool server_side = false;
   bool force_conflicts = false;
   bool overwrite = true;
+  bool openapi_patch = true;  // has no effect
   bool force = false;
   bool prune = false;
   std::vector<std::string> prune_allowlist;

@@ -116,13 +116,14 @@ Command apply_command() {
             {"--overwrite", &o->overwrite,
              "With =false, fail instead of undoing changes made since the last apply"},
             {"--force", &o->force, "If an object cannot be changed, delete it and create it again"},
+            {"--openapi-patch", &o->openapi_patch, "Accepted for scripts of kubectl; it has no effect"},
             {"--wait", &o->removal.wait, "Wait until pruned objects are gone"}},
            removal_arguments(o->removal),
            change_arguments(o->change, kDryRunFlag | kValidateFlag | kSubresourceFlag | kRecordFlag),
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .commands = last_applied_commands(),
-      .kubectl_flags = "--applyset --openapi-patch",
+      .kubectl_flags = "--applyset",
   };
 }
 

@@ -52,9 +52,8 @@ int run_delete(const GlobalOptions& global, DeleteCommandOptions& options) {
   if (!options.raw.empty()) return delete_raw(global, options, *change);
   const Result<json::Value> body = delete_options_of(removal, change->dry_run());
   if (!body.ok()) return fail(body.error());
-  if (options.preview &&
-      (options.interactive || !options.output.empty() || change->dry_run() != DryRun::kNone))
-    return fail_usage("--preview deletes nothing: leave out --interactive, --output and --dry-run");
+  if (options.preview && (!options.output.empty() || change->dry_run() != DryRun::kNone))
+    return fail_usage("--preview deletes nothing: leave out --output and --dry-run");
   const auto selected = select_objects(global, options.selection, Want::kAsGiven);
   if (!selected) return 1;
   if (selected->items.empty()) {

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,6 +12,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "cli/connection/config_disk.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
@@ -21,6 +23,7 @@ namespace {
 
 constexpr std::size_t kMostPluginOutput = 1 << 20;
 std::atomic<bool> login_may_use_terminal = true;
+PluginPolicy plugin_policy;
 
 Error login_failure(std::string message) {
   return make_error(ErrorCode::kUnauthenticated, std::move(message));
@@ -44,6 +47,26 @@ std::vector<std::string> plugin_environment(const CredentialPlugin& plugin, cons
     all.push_back(variable);
   }
   return all;
+}
+
+// Returns the file that posix_spawnp() runs for `command`, or "".
+std::string program_in_path(const std::string& command) {
+  if (command.contains('/')) return command;
+  for (const std::string& folder : split(environment_value("PATH"), ':')) {
+    std::string path = (folder.empty() ? "." : folder) + "/" + command;
+    if (struct stat status{};
+        ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode) && ::access(path.c_str(), X_OK) == 0)
+      return path;
+  }
+  return "";
+}
+
+bool is_allowed_plugin(const std::string& command) {
+  if (plugin_policy.name != "Allowlist") return plugin_policy.name != "DenyAll";
+  const std::string path = program_in_path(command);
+  return std::ranges::any_of(plugin_policy.allowed, [&](const std::string& entry) {
+    return entry == command || (!path.empty() && program_in_path(entry) == path);
+  });
 }
 
 std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
@@ -92,12 +115,17 @@ Result<ClientCredentials> parse_plugin_output(std::string_view output, std::stri
   return out;
 }
 
+void restrict_credential_plugins(PluginPolicy policy) { plugin_policy = std::move(policy); }
+
 void allow_interactive_login(bool is_allowed) { login_may_use_terminal = is_allowed; }
 
 Result<ClientCredentials> run_credential_plugin(const CredentialPlugin& plugin, const std::string& ca_pem) {
   const auto failure = [&](const std::string& what, const std::string& advice) {
     return login_failure("the credential plugin " + plugin.command[0] + " " + what + ". " + advice);
   };
+  if (!is_allowed_plugin(plugin.command[0]))
+    return failure("is not allowed by the credentialPluginPolicy of your kuberc file",
+                   "If you trust it, allow it with `coxctl kuberc set --section credentialplugin`");
   const bool is_interactive =
       login_may_use_terminal && plugin.interactive_mode != "Never" && ::isatty(STDIN_FILENO) == 1;
   if (plugin.interactive_mode == "Always" && !is_interactive)

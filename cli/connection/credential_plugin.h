@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cli/connection/endpoint.h"
+#include "cli/kuberc/preferences.h"
 
 namespace coxswain::cli {
 
@@ -20,6 +21,9 @@ Result<ClientCredentials> parse_plugin_output(std::string_view output, std::stri
 
 // Waits without a time limit, because the plugin may wait for a person who logs in.
 Result<ClientCredentials> run_credential_plugin(const CredentialPlugin& plugin, const std::string& ca_pem);
+
+// Call this before any connection is made. By default, all plugins may run.
+void restrict_credential_plugins(PluginPolicy policy);
 
 // While a full-screen view reads the keys, a plugin must not read them, too.
 void allow_interactive_login(bool is_allowed);

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::pair<const char*, std::string GlobalOptions::*> kSecretVariables[] = {
     {"COXCTL_UI_TOKEN", &GlobalOptions::token}, {"COXCTL_UI_PASSWORD", &GlobalOptions::password}};
+constexpr const char* kChildVariable = "COXCTL_UI_CHILD";
 
 std::vector<std::string> arguments_of_child(const GlobalOptions& g, const std::vector<std::string>& words) {
   std::vector<std::string> out = {"coxctl"};
@@ -25,6 +26,7 @@ std::vector<std::string> arguments_of_child(const GlobalOptions& g, const std::v
     if (!value.empty()) out.push_back("--" + std::string(flag) + "=" + value);
   };
   add("kubeconfig", g.kubeconfig);
+  add("kuberc", g.kuberc);
   add("context", g.context);
   add("confirm-context", g.confirm_context);
   add("cluster", g.cluster);
@@ -47,13 +49,14 @@ std::vector<std::string> arguments_of_child(const GlobalOptions& g, const std::v
 
 // If `output` is -1, the command keeps the terminal. Returns -1 after an error.
 pid_t start_child(const GlobalOptions& global, const std::vector<std::string>& words, int output) {
-  std::vector<std::string> arguments = arguments_of_child(global, words), secrets;
+  std::vector<std::string> arguments = arguments_of_child(global, words);
+  std::vector<std::string> added = {std::string(kChildVariable) + "=1"};
   for (const auto& [name, member] : kSecretVariables) {
-    if (!(global.*member).empty()) secrets.push_back(std::string(name) + "=" + global.*member);
+    if (!(global.*member).empty()) added.push_back(std::string(name) + "=" + global.*member);
   }
   std::vector<char*> argv, variables;
   for (std::string& argument : arguments) argv.push_back(argument.data());
-  for (std::string& secret : secrets) variables.push_back(secret.data());
+  for (std::string& variable : added) variables.push_back(variable.data());
   for (char** variable = environ; *variable != nullptr; ++variable) variables.push_back(*variable);
   argv.push_back(nullptr);
   variables.push_back(nullptr);
@@ -123,6 +126,10 @@ void take_secrets_from_parent(GlobalOptions& global) {
     if (const char* value = std::getenv(name)) global.*member = value;
     ::unsetenv(name);
   }
+}
+
+bool take_mark_of_child() {
+  return std::getenv(kChildVariable) != nullptr && ::unsetenv(kChildVariable) == 0;
 }
 
 }  // namespace coxswain::cli::ui

@@ -23,4 +23,8 @@ Result<int> run_on_terminal(const GlobalOptions& global, const std::vector<std::
 // arrive in the environment. This also removes them, so that an editor or a plugin does not inherit them.
 void take_secrets_from_parent(GlobalOptions& global);
 
+// Whether `coxctl ui` has started this process. Such a command ignores the user's aliases and default flags.
+// Only the first call returns true, so that the programs that the command starts do not inherit the mark.
+bool take_mark_of_child();
+
 }  // namespace coxswain::cli::ui

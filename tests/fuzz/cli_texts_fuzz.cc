@@ -1,11 +1,14 @@
-// coxctl's small languages: JSONPath templates, custom columns, --sort-by, the conditions of `wait`, and the
-// colours in a log. The input is a text, and after a zero byte the JSON document that it is used on.
+// coxctl's small languages: JSONPath templates, custom columns, --sort-by, the conditions of `wait`, kuberc
+// files, and the colours in a log. The input is a text, and after a zero byte the JSON document that it is
+// used on.
 #include <algorithm>
 
 #include "cli/jsonpath.h"
+#include "cli/kuberc/preferences.h"
 #include "cli/object_format.h"
 #include "cli/streams/log_filter.h"
 #include "cli/wait_condition.h"
+#include "libs/api/yaml/yaml.h"
 
 namespace {
 using namespace coxswain;
@@ -39,11 +42,23 @@ void try_log(std::string_view log) {
   COX_CHECK(json::is_utf8(shown) && !cli::streams::filtered_log_line(log).contains('\r'));
 }
 
+// What was read survives being written and read again.
+void try_kuberc(std::string_view text) {
+  const auto first = cli::parse_preferences(text, "kuberc");
+  if (!first.ok() || !cli::check_preferences(*first).ok()) return;
+  const json::Value document = cli::document_of(*first);
+  const auto second = cli::parse_preferences(yaml::write(document), "kuberc");
+  COX_CHECK(second.ok() && cli::document_of(*second) == document);
+  std::vector<std::string> words = {"a", "b"};
+  cli::expand_alias(*first, {}, words);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   try_log(input);
+  try_kuberc(input);
   // Users write these texts, and `..` repeated on a deep document may cost what they ask for. So both are
   // small here.
   const std::size_t zero = std::min(input.find('\0'), size);

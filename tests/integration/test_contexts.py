@@ -189,6 +189,43 @@ def test_credential_plugins(s):
     has(coxctl(s, "doctor", "--cluster", code=1), "cannot get your credentials")
 
 
+def test_kuberc_gives_aliases_and_default_flags(s):
+    write_config(s)
+    coxctl(s, "apply", "-f", "-", stdin=MAP % "m")
+    for line in ("aliases --name spaces --command get --prependarg ns --option output=name",
+                 "defaults --command get --option output=json --option namespace=kube-system",
+                 "defaults --command delete --option interactive=true"):
+        has(coxctl(s, "kuberc", "set", "--section", *line.split()), f"Updated {s.home}/.kube/kuberc")
+    has(coxctl(s, "kuberc", "set", "--section", "defaults", "--command", "get", code=1), "--overwrite")
+    equal(coxctl(s, "kuberc", "view", "-o", "jsonpath={.aliases[0].prependArgs[0]}"), "ns", "the stored alias")
+    equal(coxctl(s, "spaces", "default"), "namespace/default\n", "the output of the alias")
+    coxctl(s, "get", "cm", "m", code=1)
+    has(coxctl(s, "-n", "default", "get", "cm", "m"), '"kind": "ConfigMap"')
+    equal(coxctl(s, "get", "cm", "m", "-ndefault", "-oname"), "configmap/m\n", "the output with both flags")
+    has(coxctl(s, "delete", "cm", "m", stdin="n\n"), "cancel")
+    coxctl(s, "delete", "cm", "m", "--preview")
+    has(coxctl(s, "get", "cm", "m", KUBERC="off"), "NAME")
+    has(coxctl(s, "get", "cm", "m", COXCTL_UI_CHILD=1), "NAME")
+    has(coxctl(s, "get", "ns", "--kuberc", "/missing", code=1), "/missing", "KUBERC=off")
+    coxctl(s, "kuberc", "set", "--section", "defaults", "--command", "get", "--option", "colours=1", "--overwrite")
+    has(coxctl(s, "get", "ns", code=1), "has no flag --colours", ".kube/kuberc")
+
+
+def test_kuberc_restricts_credential_plugins(s):
+    write_config(s, plugin_user(s, {"token": token_of(s, "robot")}))
+    write_program(s.home / "other/login", "exit 1")
+    for policy, folder, is_allowed in (("DenyAll", "bin", False), ("Allowlist --allowlist-entry command=login", "other", False),
+                                       ("Allowlist --allowlist-entry command=login", "bin", True),
+                                       (f"Allowlist --allowlist-entry command=x,command={s.home}/bin/login", "other", True)):
+        coxctl(s, "kuberc", "set", "--section", "credentialplugin", "--policy", *policy.split())
+        said = coxctl(s, "get", "ns", code=1, PATH=f"{s.home / folder}:{os.environ['PATH']}")
+        has(said, "default:robot" if is_allowed else "credentialPluginPolicy")
+    (s.home / ".kube/kuberc").write_text("{")
+    has(coxctl(s, "get", "ns", code=1), "KUBERC=off")
+    equal(len(runs(s)), 2, "runs of the plugin")
+    coxctl(s, "completion", "bash")
+
+
 def test_credentials_are_renewed_during_a_command(s):
     seen = []
 

@@ -70,7 +70,7 @@ class Parser {
     out_.path = {&program};
   }
 
-  Parsed run() {
+  Parsed run(const PresetsOf& presets) {
     bool flags_ended = false;
     while (next_ < words_.size() && out_.outcome != Outcome::kHelp) {
       const std::string& word = words_[next_++];
@@ -83,6 +83,7 @@ class Parser {
       else
         take_short_flags(word);
     }
+    if (presets && out_.outcome == Outcome::kRun) take_presets(presets(out_));
     check_required();
     return out_;
   }
@@ -175,6 +176,25 @@ class Parser {
     while (flag.is_list() && !flag.one_value && list_continues()) set(flag, spelling, words_[next_++]);
   }
 
+  // Flags are compared by their targets, because a program and its subcommand can have the same flag.
+  void take_presets(const std::vector<Preset>& presets) {
+    const std::set<const Flag*> typed = given_;
+    for (const Preset& preset : presets) {
+      const std::string spelling = "--" + preset.name;
+      const Flag* flag = find_flag(spelling);
+      if (flag == nullptr) {
+        out_.outcome = Outcome::kInvalid;
+        out_.problem = "`" + out_.command() + "` has no flag " + spelling;
+      } else if (!std::ranges::contains(typed, flag->target, &Flag::target)) {
+        if (!flag->is_list()) given_.erase(flag);  // a later preset replaces an earlier one
+        take_values(*flag, spelling, preset.value.c_str());
+      }
+      if (out_.outcome == Outcome::kRun) continue;
+      out_.problem += "; correct this option in " + preset.source;
+      return;
+    }
+  }
+
   // A list leaves the last words to the required positional arguments.
   bool list_continues() const {
     std::size_t missing = 0;
@@ -230,8 +250,8 @@ std::string Parsed::command(std::size_t from) const {
   return out;
 }
 
-Parsed parse(const Syntax& program, const std::vector<std::string>& words) {
-  return Parser(program, words).run();
+Parsed parse(const Syntax& program, const std::vector<std::string>& words, const PresetsOf& presets) {
+  return Parser(program, words).run(presets);
 }
 
 }  // namespace coxswain::flags

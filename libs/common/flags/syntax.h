@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <optional>
 #include <string>
@@ -58,9 +59,19 @@ struct Parsed {
   std::string command(std::size_t from = 0) const;  // the names in `path`: "coxctl store status"
 };
 
+// A value that a file of the user gives to a flag, unless the command line does.
+struct Preset {
+  std::string name;  // the long name of the flag, without its dashes
+  std::string value;
+  std::string source;  // the file, for error messages
+
+  bool operator==(const Preset&) const = default;
+};
+using PresetsOf = std::function<std::vector<Preset>(const Parsed& command)>;
+
 // Writes the values in `words`, which do not include the name of the program, to their targets. It reports
 // the first mistake, unless --help is given, too.
-Parsed parse(const Syntax& program, const std::vector<std::string>& words);
+Parsed parse(const Syntax& program, const std::vector<std::string>& words, const PresetsOf& presets = {});
 
 // The help of the last command in `parsed.path`.
 std::string help_text(const Parsed& parsed);
