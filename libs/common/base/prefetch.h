@@ -15,12 +15,20 @@ namespace coxswain {
     __builtin_prefetch(reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(start) + offset), 0, 2);
 }
 
+inline constexpr std::size_t kItemsAhead = 8;
+
+// Loads the first bytes of an item, and the reference counts that std::make_shared puts before it.
+template <typename T>
+[[gnu::always_inline]] inline void prefetch_item(const std::shared_ptr<T>& item) {
+  constexpr std::size_t kCountBytes = 16, kBytes = 256;
+  prefetch(reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(item.get()) - kCountBytes), kBytes);
+}
+
 // For a loop that has reached `items[at]`: loads the first bytes of a later item.
 template <typename T>
 [[gnu::always_inline]] inline void prefetch_ahead(const std::vector<std::shared_ptr<T>>& items,
                                                   std::size_t at) {
-  constexpr std::size_t kAhead = 8, kBytes = 192;
-  if (at + kAhead < items.size()) prefetch(items[at + kAhead].get(), kBytes);
+  if (at + kItemsAhead < items.size()) prefetch_item(items[at + kItemsAhead]);
 }
 
 }  // namespace coxswain

@@ -255,17 +255,31 @@ bool sift_node(const Node& node, std::int64_t first, std::int64_t end, const Sie
   return true;
 }
 
-bool visit_from(const Node& node, std::string_view from, const std::function<bool(const EntryPtr&)>& visit) {
-  if (node.leaf) {
-    for (std::size_t i = from.empty() ? 0 : leaf_position(node, from); i < node.entries.size(); ++i) {
-      prefetch_ahead(node.entries, i);
-      if (!visit(node.entries[i])) return false;
-    }
-    return true;
+// Entries are scattered in memory. The prefetching continues into the `next` leaf, because a scan would
+// otherwise wait for each of the first entries of every leaf. `next` may be null.
+bool visit_leaf(const Node& leaf, std::size_t first, const Node* next,
+                const std::function<bool(const EntryPtr&)>& visit) {
+  const std::size_t size = leaf.entries.size();
+  if (next != nullptr) prefetch(next->entries.data(), next->entries.size() * sizeof(EntryPtr));
+  for (std::size_t i = first; i < size; ++i) {
+    const std::size_t ahead = i + kItemsAhead;
+    if (ahead < size)
+      prefetch_item(leaf.entries[ahead]);
+    else if (next != nullptr && ahead - size < next->entries.size())
+      prefetch_item(next->entries[ahead - size]);
+    if (!visit(leaf.entries[i])) return false;
   }
-  const std::size_t first = from.empty() ? 0 : child_for(node, from);
-  for (std::size_t i = first; i < node.children.size(); ++i) {
-    if (!visit_from(*node.children[i], i == first ? from : std::string_view(), visit)) return false;
+  return true;
+}
+
+bool visit_from(const Node& node, std::string_view from, const Node* next,
+                const std::function<bool(const EntryPtr&)>& visit) {
+  if (node.leaf) return visit_leaf(node, from.empty() ? 0 : leaf_position(node, from), next, visit);
+  const std::size_t first = from.empty() ? 0 : child_for(node, from), count = node.children.size();
+  for (std::size_t i = first; i < count; ++i) {
+    if (i + 2 < count) prefetch(node.children[i + 2], sizeof(Node));
+    const Node* sibling = i + 1 < count ? node.children[i + 1] : nullptr;
+    if (!visit_from(*node.children[i], i == first ? from : std::string_view(), sibling, visit)) return false;
   }
   return true;
 }
@@ -352,7 +366,7 @@ std::uint64_t Index::bytes_of_prefix(std::string_view prefix) const {
 }
 
 void Index::scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const {
-  if (root_ != nullptr) visit_from(*root_, from, visit);
+  if (root_ != nullptr) visit_from(*root_, from, nullptr, visit);
 }
 
 void Index::sift(std::int64_t first, std::int64_t end, const Sieve& sieve,
