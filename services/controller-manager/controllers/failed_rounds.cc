@@ -11,9 +11,10 @@ namespace {
 constexpr std::size_t kMaxRounds = 10;  // the back-off has reached its maximum by this round
 
 // A pod that a rollout or a user deletes may end with the phase Failed, too. Neither such a deletion nor a
-// drain causes a back-off: each needs an API request, so they cannot cause a loop.
+// drain causes a back-off: each needs an API request, so they cannot cause a loop. The pods of these
+// workloads always restart, so the phase Succeeded is a failure, too.
 bool failed(const PodView& pod) {
-  return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.phase == "Failed";
+  return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.finished();
 }
 
 // Users choose the names of pods and of their nodes, so an owner could collect any number of FailedPlaces

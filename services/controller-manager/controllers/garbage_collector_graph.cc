@@ -24,15 +24,30 @@ const GraphObject* GarbageGraph::find(const std::string& uid) const {
 std::vector<std::string> GarbageGraph::dependents(const std::string& uid) const {
   const auto it = dependents_.find(uid);
   if (it == dependents_.end()) return {};
-  return {it->second.begin(), it->second.end()};
+  std::vector<std::string> uids(it->second.blocking.begin(), it->second.blocking.end());
+  uids.append_range(it->second.others);
+  return uids;
+}
+
+// An object may name the same owner several times.
+void GarbageGraph::link(const GraphObject& object, const OwnerLink& owner, bool is_foreign) {
+  Dependents& dependents = dependents_[owner.uid];
+  if (owner.block_deletion && !is_foreign) {
+    dependents.others.erase(object.uid);
+    dependents.blocking.insert(object.uid);
+  } else if (!dependents.blocking.contains(object.uid)) {
+    dependents.others.insert(object.uid);
+  }
 }
 
 void GarbageGraph::unlink(const GraphObject& object) {
   for (const auto& owner : object.owners) {
     const auto it = dependents_.find(owner.uid);
     if (it == dependents_.end()) continue;
-    it->second.erase(object.uid);
-    if (it->second.empty()) dependents_.erase(it);
+    auto& [blocking, others] = it->second;
+    blocking.erase(object.uid);
+    others.erase(object.uid);
+    if (blocking.empty() && others.empty()) dependents_.erase(it);
   }
 }
 
@@ -50,9 +65,10 @@ std::vector<std::string> GarbageGraph::upsert(GraphObject object) {
     unlink(it->second);
   }
   for (const auto& owner : object.owners) {
-    dependents_[owner.uid].insert(object.uid);
     const GraphObject* known = find(owner.uid);
-    if (known == nullptr || known->deleting || !is_owner_of(*known, object)) affected.insert(object.uid);
+    const bool is_foreign = known != nullptr && !is_owner_of(*known, object);
+    link(object, owner, is_foreign);
+    if (known == nullptr || known->deleting || is_foreign) affected.insert(object.uid);
   }
   if (object.deleting && (object.foreground || object.orphan)) {
     affected.insert(object.uid);
@@ -122,12 +138,10 @@ CollectionPlan GarbageGraph::judge_deleting(const GraphObject& object) const {
   static const TextSet kNone;
   const TextSet circle = waiting_for(object);
   const auto listed = dependents_.find(object.uid);
-  for (const std::string& uid : listed == dependents_.end() ? kNone : listed->second) {
+  for (const std::string& uid : listed == dependents_.end() ? kNone : listed->second.blocking) {
+    // A dependent in another namespace is in this set if it came into the graph before its owner.
     const GraphObject* dependent = find(uid);
-    if (dependent == nullptr || !is_owner_of(object, *dependent) || circle.count(uid) != 0) continue;
-    for (const auto& owner : dependent->owners) {
-      if (owner.uid == object.uid && owner.block_deletion) return verdict;
-    }
+    if (dependent != nullptr && is_owner_of(object, *dependent) && !circle.contains(uid)) return verdict;
   }
   verdict.action = CollectionPlan::Action::kFinishForeground;
   return verdict;

@@ -64,6 +64,13 @@ class GarbageGraph {
   std::size_t size() const { return objects_.size(); }
 
  private:
+  // The uids of the objects that name an owner. Each is in one set. A change of an object with thousands of
+  // owners lets the collector judge all of them, so judging must not search for the blocking dependents.
+  struct Dependents {
+    TextSet blocking, others;
+  };
+
+  void link(const GraphObject& object, const OwnerLink& owner, bool is_foreign);
   void unlink(const GraphObject& object);
   // Returns the direct and indirect owners whose foreground deletion waits for `object`. The search is
   // limited, because users could otherwise make it take hours.
@@ -71,9 +78,9 @@ class GarbageGraph {
   CollectionPlan judge_deleting(const GraphObject& object) const;
   bool is_owner_of(const GraphObject& owner, const GraphObject& object) const;
 
-  TextMap<GraphObject> objects_;  // by uid
-  TextMap<TextSet> dependents_;   // owner uid -> uids
-  TextSet began_to_wait_;         // see take_newly_awaited()
+  TextMap<GraphObject> objects_;    // by uid
+  TextMap<Dependents> dependents_;  // by the uid of the owner
+  TextSet began_to_wait_;           // see take_newly_awaited()
 };
 
 }  // namespace coxswain::controllers

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "libs/common/base/cpu_time.h"
+
 namespace coxswain::controllers {
 namespace {
 
@@ -156,6 +158,39 @@ TEST_CASE("foreground: an ownership cycle does not block deletion") {
     CHECK(graph.judge("a", {}).action == Action::kNone);
     CHECK(settle(graph, {"a", "b", "c", "leaf"}).empty());
   }
+}
+
+TEST_CASE("foreground: dependents that do not block an owner do not make it slow to judge") {
+  const bool is_foreign = GENERATE(false, true);
+  const auto judging_us = [&](int dependents) {
+    GarbageGraph graph;
+    GraphObject owner = object("owner");
+    owner.deleting = owner.foreground = true;
+    graph.upsert(owner);
+    for (int i = 0; i < dependents; ++i) {
+      GraphObject dependent = object(std::to_string(i), {"owner"}, is_foreign ? "elsewhere" : "ns");
+      dependent.owners[0].block_deletion = is_foreign;
+      graph.upsert(dependent);
+    }
+    const std::int64_t began_us = thread_cpu_us();
+    for (int i = 0; i < 1'000; ++i) REQUIRE(graph.judge("owner", {}).action == Action::kFinishForeground);
+    return thread_cpu_us() - began_us;
+  };
+  CHECK(judging_us(10'000) < 20 * judging_us(1) + 20'000);
+}
+
+TEST_CASE("foreground: one blocking reference among several to the same owner blocks it") {
+  GarbageGraph graph;
+  GraphObject owner = object("owner"), child = object("child", {"owner", "owner"});
+  owner.deleting = owner.foreground = true;
+  child.owners[GENERATE(0, 1)].block_deletion = false;
+  graph.upsert(owner);
+  graph.upsert(child);
+  CHECK(graph.dependents("owner").size() == 1);
+  CHECK(graph.judge("owner", {}).action == Action::kNone);
+  child.owners[0].block_deletion = child.owners[1].block_deletion = false;
+  CHECK(has(graph.upsert(child), "owner"));
+  CHECK(graph.judge("owner", {}).action == Action::kFinishForeground);
 }
 
 TEST_CASE("orphan: an object of another namespace is no dependent") {

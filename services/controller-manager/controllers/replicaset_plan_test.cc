@@ -107,12 +107,13 @@ TEST_CASE("pods that fail soon after they were made are replaced more and more s
 TEST_CASE("a ReplicaSet whose pods are all refused creates only a few hundred pods per hour") {
   ReplicaSet set;
   set.spec.replicas = 20;
+  const std::string phase = GENERATE("Failed", "Succeeded");  // a hostile node can report either
   std::vector<PodPointer> pods;
-  for (std::int64_t second = 0; second < 3600; ++second) {
+  for (std::int64_t second = 0; second < 3600 && pods.size() < 1000; ++second) {
     const std::int64_t now = kNow + second * 1000;
     for (int i = plan_replicaset(set, pods, {}, now).create; i > 0; --i) {
       auto pod = std::make_shared<PodView>();
-      pod->phase = "Failed";
+      pod->phase = phase;
       pod->metadata.created_ms = now;
       pods.push_back(pod);
     }
