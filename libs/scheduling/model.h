@@ -82,7 +82,7 @@ struct PodInfo {
   std::int64_t created_unix_ms = 0;
   std::int64_t started_unix_ms = 0;    // when the kubelet started the pod; 0: not yet
   std::string nominated_node;          // status.nominatedNodeName
-  Resources requests;                  // `pods` is always 1
+  Resources requests;                  // `pods` is 1, except in the sums of a Snapshot
   std::int64_t scoring_cpu_milli = 0;  // includes Kubernetes' defaults for containers without requests
   std::int64_t scoring_memory_bytes = 0;
   HostPorts host_ports;

@@ -158,9 +158,12 @@ struct Plugin {
   // The fields that read_pod needs of the other pods, while one pod is scheduled. A Snapshot (snapshot.h)
   // reads only these fields of them, and those that all plugins share.
   std::vector<std::string_view> fields_of_other_pods = {};
-  // Returns whether the labels or the namespace of `other` may matter for the plugin's filter of `pod`. A
-  // Snapshot keeps only the sum of the requests of pods that no plugin may select, and that have no details.
-  bool (*may_select)(const PodInfo& pod, const PodInfo& other) = nullptr;
+  // Returns whether the filter of `pod` may read what read_pod has stored in `other`. A Snapshot then keeps
+  // `other` by itself.
+  bool (*reads_details)(const PodInfo& pod, const PodInfo& other) = nullptr;
+  // For each selector with which the filter of `pod` reads other pods, appends whether it may select `other`.
+  // A Snapshot sums up the pods of a node for which all answers are equal, so count with `requests.pods`.
+  void (*may_select)(const PodInfo& pod, const PodInfo& other, std::vector<bool>& answers) = nullptr;
 
   // Returns whether the pod may be scheduled now. It is called again whenever the pod changes.
   bool (*pre_enqueue)(const PodInfo&) = nullptr;

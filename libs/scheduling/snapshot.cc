@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <numeric>
 
 #include "libs/common/base/clock.h"
@@ -45,6 +46,25 @@ std::vector<std::string_view> pod_fields() {
   for (const Plugin& plugin : plugins())
     fields.insert(fields.end(), plugin.fields_of_other_pods.begin(), plugin.fields_of_other_pods.end());
   return fields;
+}
+
+bool is_needed_by_itself(const PodInfo& pod, const PodInfo& other) {
+  return !other.host_ports.empty() || std::ranges::any_of(plugins(), [&](const Plugin& plugin) {
+    return plugin.reads_details != nullptr && plugin.reads_details(pod, other);
+  });
+}
+
+// What the selectors of `pod` can tell about `other`: which of them may select it, and then also its
+// namespace.
+using Selection = std::pair<std::vector<bool>, std::string_view>;
+
+Selection selection_of(const PodInfo& pod, const PodInfo& other) {
+  Selection selection;
+  for (const Plugin& plugin : plugins()) {
+    if (plugin.may_select != nullptr) plugin.may_select(pod, other, selection.first);
+  }
+  if (std::ranges::contains(selection.first, true)) selection.second = other.ns;
+  return selection;
 }
 
 Placement place_pod(const PodInfo& pod, Cluster& cluster, std::size_t& start) {
@@ -113,7 +133,6 @@ void Snapshot::add_pod(std::string_view text) {
   if (const auto number = node_numbers_.find(node); number != node_numbers_.end()) {
     Shape::Pod& pod = shape->second.summed.emplace_back(Shape::Pod{std::string(name), number->second, {}});
     started.copy(pod.started.data(), pod.started.size() - 1);
-    has_sums_ = false;
   } else if (node.empty() && !like.nominated_node.empty() && !like.deleting && !is_held_back(like)) {
     auto pod = std::make_shared<PodInfo>(like);
     pod->name = name;
@@ -128,44 +147,51 @@ void Snapshot::place_each(Shape& shape) {
     pod->node_name = node_names_[one.node];
     parse_rfc3339(one.started.data(), &pod->started_unix_ms);
     cluster_.set_pod(std::move(pod));
-    has_sums_ = false;
   }
 }
 
-// The sum of a node is a pod without a namespace, and with the name of the node.
-void Snapshot::place_sums() {
-  if (std::exchange(has_sums_, true)) return;
-  std::vector<PodInfo> sums(node_names_.size());
-  for (const auto& [text, shape] : shapes_) {
-    for (const Shape::Pod& pod : shape.summed) sums[pod.node].requests.add(shape.like.requests);
+// On each node, the first of the pods stands for all of them.
+void Snapshot::place_sum(const std::vector<const Shape*>& shapes) {
+  std::vector<std::shared_ptr<PodInfo>> sums(node_names_.size());
+  for (const Shape* shape : shapes) {
+    for (const Shape::Pod& pod : shape->summed) {
+      std::shared_ptr<PodInfo>& sum = sums[pod.node];
+      if (sum == nullptr) {
+        sum = std::make_shared<PodInfo>();
+        sum->ns = shape->like.ns;
+        sum->name = pod.name;
+        sum->labels = shape->like.labels;
+        sum->deleting = shape->like.deleting;
+        sum->node_name = node_names_[pod.node];
+      }
+      sum->requests.add(shape->like.requests);
+    }
   }
-  for (std::size_t i = 0; i < sums.size(); ++i) {
-    sums[i].name = sums[i].node_name = node_names_[i];
-    if (sums[i].requests.pods == 0)
-      cluster_.remove_pod(sums[i].key());
-    else
-      cluster_.set_pod(std::make_shared<const PodInfo>(std::move(sums[i])));
+  for (std::shared_ptr<PodInfo>& sum : sums) {
+    if (sum == nullptr) continue;
+    sums_.push_back(sum->key());
+    cluster_.set_pod(std::move(sum));
   }
+}
+
+void Snapshot::remove_sums() {
+  for (const std::string& key : std::exchange(sums_, {})) cluster_.remove_pod(key);
 }
 
 Cluster& Snapshot::cluster() {
+  remove_sums();
   for (auto& [text, shape] : shapes_) place_each(shape);
-  place_sums();
   return cluster_;
 }
 
 Cluster& Snapshot::cluster_to_filter(const PodInfo& pod) {
-  const auto may_select = [&](const PodInfo& other) {
-    return std::ranges::any_of(plugins(), [&](const Plugin& plugin) {
-      return plugin.may_select != nullptr && plugin.may_select(pod, other);
-    });
-  };
-  if (may_select(PodInfo())) return cluster();  // it would take a sum for a pod
+  remove_sums();
+  std::map<Selection, std::vector<const Shape*>> alike;
   for (auto& [text, shape] : shapes_) {
-    const PodInfo& like = shape.like;
-    if (!like.details.values().empty() || !like.host_ports.empty() || may_select(like)) place_each(shape);
+    if (is_needed_by_itself(pod, shape.like)) place_each(shape);
+    if (!shape.summed.empty()) alike[selection_of(pod, shape.like)].push_back(&shape);
   }
-  place_sums();
+  for (const auto& [selection, shapes] : alike) place_sum(shapes);
   return cluster_;
 }
 

@@ -28,8 +28,9 @@ class Snapshot {
 
   // Returns the cluster with all its pods.
   Cluster& cluster();
-  // Returns a cluster that is enough for judge_nodes() with this pod, and much quicker to build. The pods
-  // that matter only by their requests appear as one pod on each node. They cannot be preempted or scored.
+  // Returns a cluster that is enough for judge_nodes() with this pod, also without some of its selectors, and
+  // is much quicker to build. The pods of a node that its filters cannot tell apart appear as one pod. They
+  // cannot be preempted or scored.
   Cluster& cluster_to_filter(const PodInfo& pod);
 
  private:
@@ -45,14 +46,15 @@ class Snapshot {
     std::vector<Pod> summed = {};  // the pods that are not in the cluster by themselves yet
   };
   void place_each(Shape& shape);
-  void place_sums();
+  void place_sum(const std::vector<const Shape*>& shapes);
+  void remove_sums();
 
   Cluster cluster_;
   json::SeriesProjection pod_fields_, node_fields_;
   TextMap<Shape> shapes_;
   TextMap<std::size_t> node_numbers_;
   std::vector<std::string> node_names_;
-  bool has_sums_ = true;  // the sums in the cluster are up to date
+  std::vector<std::string> sums_;  // their keys in the cluster
 };
 
 PodInfo pod_info(const json::Value& pod);

@@ -1,5 +1,8 @@
 #include "libs/scheduling/snapshot.h"
 
+#include <format>
+#include <random>
+
 #include "libs/scheduling/test_objects.h"
 
 namespace coxswain::scheduler {
@@ -66,6 +69,68 @@ TEST_CASE("A snapshot counts other pods as the scheduler does") {
     CHECK(objections(wanted, snapshot.cluster()) == one.objections);
     CHECK(decide(wanted, snapshot.cluster(), 0, 0).node == (one.objections.empty() ? "a" : ""));
   }
+}
+
+TEST_CASE("The filters judge sums of pods as they judge the single pods") {
+  const auto term = [](const std::string& more) { return R"([{"topologyKey":"host",)" + more + "}]"; };
+  const auto affinity = [&](const std::string& type, const std::string& more) {
+    return R"("affinity":{")" + type + R"(":{"requiredDuringSchedulingIgnoredDuringExecution":)" +
+           term(more) + "}}";
+  };
+  const auto spread = [&](const std::string& more) {
+    return R"("topologySpreadConstraints":)" + term(R"("whenUnsatisfiable":"DoNotSchedule",)" + more);
+  };
+  const std::string web = R"("labelSelector":{"matchLabels":{"tier":"web"}})",
+                    one = R"("labelSelector":{"matchLabels":{"app":"1"}})",
+                    no_tier =
+                        R"("labelSelector":{"matchExpressions":[{"key":"tier","operator":"DoesNotExist"}]})";
+  const std::string specs[] = {wants("9"),
+                               affinity("podAntiAffinity", web),
+                               affinity("podAntiAffinity", one + R"(,"namespaces":["other"])"),
+                               affinity("podAntiAffinity", no_tier + R"(,"namespaceSelector":{})"),
+                               affinity("podAffinity", one),
+                               spread(web + R"(,"maxSkew":1)"),
+                               spread(web + R"(,"maxSkew":2)") + "," + affinity("podAffinity", one)};
+  std::mt19937 random(1);
+  for (int round = 0; round < 200; ++round) {
+    Snapshot summed, whole;
+    for (const std::string name : {"0", "1", "2"}) {
+      for (Snapshot* snapshot : {&summed, &whole})
+        snapshot->add_node(std::format(
+            R"({{"metadata":{{"name":"{0}","labels":{{"host":"{0}"}}}},"status":{{"allocatable":{{"cpu":"12","pods":"7"}}}}}})",
+            name));
+    }
+    for (int i = 0; i < 14; ++i) {
+      const std::string text = std::format(
+          R"({{"metadata":{{"name":"p{}","namespace":"{}","labels":{{"app":"{}"{}}}{}}},"spec":{{"nodeName":"{}",{}{}}},"status":{{"phase":"Running"}}}})",
+          i, random() % 4 == 0 ? "other" : "ns", random() % 4, random() % 3 == 0 ? "" : R"(,"tier":"web")",
+          random() % 6 == 0 ? R"(,"deletionTimestamp":"2026-01-01T00:00:00Z")" : "", random() % 3, wants("1"),
+          random() % 8 == 0 ? "," + specs[1 + random() % 4] : "");
+      for (Snapshot* snapshot : {&summed, &whole}) snapshot->add_pod(text);
+    }
+    for (const std::string& spec : specs) {
+      INFO(round << " " << spec);
+      const PodInfo wanted = pod("p", "{" + spec + "}", R"({"tier":"web"})");
+      REQUIRE(wanted.ns == "ns");
+      REQUIRE(objections(wanted, summed.cluster_to_filter(wanted)) == objections(wanted, whole.cluster()));
+    }
+    for (const NodeInfo* node : summed.cluster().nodes())
+      REQUIRE(node->requested.pods == std::ssize(whole.cluster().node(node->name)->pods));
+  }
+}
+
+TEST_CASE("Selected pods of several workloads appear as one pod, even if they have their own affinity") {
+  Snapshot snapshot;
+  snapshot.add_node(R"({"metadata":{"name":"a"}})");
+  const std::string away =
+      R"("affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[)"
+      R"({"topologyKey":"zone","labelSelector":{"matchLabels":{"app":"web"}}}]}})";
+  for (const std::string cpu : {"1", "2", "3"})
+    snapshot.add_pod(
+        stored_pod("p" + cpu, R"("nodeName":"a",)" + away + "," + wants(cpu), R"("phase":"Running")"));
+  const NodeInfo& node = *snapshot.cluster_to_filter(pod("p", "{" + away + "}")).node("a");
+  CHECK(node.pods.size() == 1);
+  CHECK(node.requested.cpu_milli == 6000);
 }
 
 TEST_CASE("Pods of one shape keep their own names and nodes, and new pods are placed one after the other") {

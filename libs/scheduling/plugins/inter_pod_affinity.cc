@@ -107,11 +107,20 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   info.details.add(std::move(affinity));
 }
 
-bool may_select(const PodInfo& pod, const PodInfo& other) {
+bool may_match_any(const Terms& terms, const PodInfo& pod) {
+  return std::ranges::any_of(terms, [&](const Term& term) { return term.may_match(pod); });
+}
+
+bool reads_details(const PodInfo& pod, const PodInfo& other) {
+  const auto* theirs = other.details.find<Affinity>();
+  return theirs != nullptr && may_match_any(theirs->away, pod);
+}
+
+void may_select(const PodInfo& pod, const PodInfo& other, std::vector<bool>& answers) {
   const auto* own = pod.details.find<Affinity>();
-  const auto may_match = [&](const Term& term) { return term.may_match(other); };
-  return own != nullptr &&
-         (std::ranges::any_of(own->near, may_match) || std::ranges::any_of(own->away, may_match));
+  if (own == nullptr) return;
+  for (const Term& term : own->near) answers.push_back(term.may_match(other));
+  for (const Term& term : own->away) answers.push_back(term.may_match(other));
 }
 
 bool matches_all(const Terms& terms, const PodInfo& pod, const Cluster& cluster) {
@@ -283,10 +292,6 @@ bool may_match_all(const Terms& terms, const PodPointer& pod) {
          std::all_of(terms.begin(), terms.end(), [&](const Term& term) { return term.may_match(*pod); });
 }
 
-bool may_match_any(const Terms& terms, const PodInfo& pod) {
-  return std::any_of(terms.begin(), terms.end(), [&](const Term& term) { return term.may_match(pod); });
-}
-
 bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   if (change.node != nullptr) return true;
   if (change.events == kObject)
@@ -298,8 +303,7 @@ bool change_helps(const PodInfo& pod, const ClusterChange& change) {
   if (may_match_all(own->near, change.pod) && !may_match_all(own->near, change.pod_before)) return true;
   if (change.pod_before == nullptr) return false;
   if (may_match_any(own->away, *change.pod_before)) return true;
-  const auto* theirs = change.pod_before->details.find<Affinity>();
-  return theirs != nullptr && may_match_any(theirs->away, pod);
+  return reads_details(pod, *change.pod_before);
 }
 
 }  // namespace
@@ -311,6 +315,7 @@ Plugin inter_pod_affinity() {
       .kinds = {kind_of<Namespace>()},
       .read_pod = read_pod,
       .fields_of_other_pods = {"spec.affinity.podAffinity", "spec.affinity.podAntiAffinity"},
+      .reads_details = reads_details,
       .may_select = may_select,
       .retry_on = kNodeAdded | kNodeLabels | kPodAdded | kPodRemoved | kPodLabels | kObject,
       .change_helps = change_helps,

@@ -113,11 +113,11 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   info.details.add(std::move(spread));
 }
 
-bool may_select(const PodInfo& pod, const PodInfo& other) {
+void may_select(const PodInfo& pod, const PodInfo& other, std::vector<bool>& answers) {
   const auto* spread = pod.details.find<Spread>();
-  return spread != nullptr && other.ns == pod.ns &&
-         std::ranges::any_of(spread->required,
-                             [&](const auto& constraint) { return constraint.counts(other); });
+  if (spread == nullptr) return;
+  for (const Constraint& constraint : spread->required)
+    answers.push_back(other.ns == pod.ns && constraint.counts(other));
 }
 
 // Counts the matching pods in the domains that are already listed. It adds no domains.
@@ -129,7 +129,7 @@ void count_pods(const PodInfo& pod, const Cluster& cluster, const Constraints& c
       const auto domain = domains[i].find(*label(*node, constraints[i].key));
       if (domain != domains[i].end() && constraints[i].counts(*other) &&
           counted.include(*node, constraints[i]))
-        ++domain->second;
+        domain->second += other->requests.pods;
     }
   }
 }

@@ -19,6 +19,11 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   if (!claims.names.empty()) info.details.add(std::move(claims));
 }
 
+bool reads_details(const PodInfo& pod, const PodInfo& other) {
+  return other.ns == pod.ns && pod.details.find<UsedClaims>() != nullptr &&
+         other.details.find<UsedClaims>() != nullptr;
+}
+
 struct Rivals {
   std::set<std::string> exclusive;  // claims of the pod that is being scheduled
   std::int64_t count = 0;           // the number of placed pods that use any of these claims
@@ -70,6 +75,7 @@ Plugin volume_restrictions() {
           .kinds = {kind_of<VolumeClaim>()},
           .read_pod = read_pod,
           .fields_of_other_pods = {"spec.volumes.persistentVolumeClaim"},
+          .reads_details = reads_details,
           .retry_on = kPodRemoved | kObject,
           .change_helps = change_helps,
           .pre_filter = pre_filter,
