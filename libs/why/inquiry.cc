@@ -43,28 +43,43 @@ bool has_only_conditions(const Item& object, std::initializer_list<std::string_v
   return std::ranges::is_permutation(types, found);
 }
 
-// Most pods of a large workload are ready, and need not be parsed. The same holds for healthy nodes, which
-// are many, and for definitions, which are large.
-bool is_plainly_healthy(const Item& object, std::int64_t now_ms) {
-  const std::string_view kind = object.string("kind");
-  if (object.is_deleted()) return false;
-  if (kind == "Node" && object.string("apiVersion") == "v1")
-    return has_only_conditions(object, {"Ready"}) && object.part("spec.unschedulable") != "true";
-  if (kind == "CustomResourceDefinition" && object.string("apiVersion") == "apiextensions.k8s.io/v1")
-    return has_only_conditions(object, {"NamesAccepted", "Established"}) &&
-           object.string("spec.conversion.strategy") != "Webhook";
-  if (object.brief.empty()) return !has_own_rule(kind) && object.part("status.conditions").empty();
-  if (!object.is_ready_pod()) return object.string("status.phase") == "Succeeded";
-  bool has_trouble = has(object.brief, "PodResizePending");
-  if (!has(object.brief, "finishedAt")) return !has_trouble;
+PodBrief read_brief(std::string_view json) {
+  const Item pod{json};
+  return {.json = json,
+          .owners = pod.owners(),
+          .is_deleted = pod.is_deleted(),
+          .is_ready = has(json, R"({"type":"Ready","status":"True"})") ||
+                      has(json, R"({"status":"True","type":"Ready"})"),
+          .waits_for_resize = has(json, "PodResizePending"),
+          .has_restarted = has(json, "finishedAt")};
+}
+
+bool is_plainly_healthy_pod(const Item& pod, std::int64_t now_ms) {
+  if (!pod.is_ready_pod()) return pod.string("status.phase") == "Succeeded";
+  bool has_trouble = pod.brief->waits_for_resize;
+  if (!pod.brief->has_restarted) return !has_trouble;
   for (const char* statuses : {"status.containerStatuses", "status.initContainerStatuses"}) {
-    visit_elements(object.part(statuses), [&](const Item& one) {
+    visit_elements(pod.part(statuses), [&](const Item& one) {
       std::int64_t ended_ms = 0;
       const std::string ended(one.string("lastState.terminated.finishedAt"));
       if (parse_rfc3339(ended, &ended_ms) && now_ms - ended_ms < kRecentMs) has_trouble = true;
     });
   }
   return !has_trouble;
+}
+
+// Most pods of a large workload are ready, and need not be parsed. The same holds for healthy nodes, which
+// are many, and for definitions, which are large.
+bool is_plainly_healthy(const Item& object, std::int64_t now_ms) {
+  if (object.is_deleted()) return false;
+  if (object.brief != nullptr) return is_plainly_healthy_pod(object, now_ms);
+  const std::string_view kind = object.string("kind");
+  if (kind == "Node" && object.string("apiVersion") == "v1")
+    return has_only_conditions(object, {"Ready"}) && object.part("spec.unschedulable") != "true";
+  if (kind == "CustomResourceDefinition" && object.string("apiVersion") == "apiextensions.k8s.io/v1")
+    return has_only_conditions(object, {"NamesAccepted", "Established"}) &&
+           object.string("spec.conversion.strategy") != "Webhook";
+  return !has_own_rule(kind) && object.part("status.conditions").empty();
 }
 
 Value reference_to(const Value& object) {
@@ -105,7 +120,7 @@ Finding& Finding::step(std::string_view advice, const std::string& command_line)
 }
 
 std::string_view Item::part(std::string_view path) const {
-  const std::string_view whole = brief.empty() ? json : brief;
+  const std::string_view whole = brief == nullptr || path == "metadata.name" ? json : brief->json;
   std::size_t from = 0;
   while (!path.empty() && from < whole.size()) {
     const std::size_t dot = std::min(path.find('.'), path.size());
@@ -127,7 +142,7 @@ std::string_view text_in_series(const Items& objects, std::size_t index) {
 }
 
 bool Item::is_deleted() const {
-  return (brief.empty() || has(brief, "deletionTimestamp")) && !part("metadata.deletionTimestamp").empty();
+  return brief != nullptr ? brief->is_deleted : !part("metadata.deletionTimestamp").empty();
 }
 
 bool Item::is_finished_pod() const {
@@ -135,11 +150,7 @@ bool Item::is_finished_pod() const {
   return phase == "Succeeded" || phase == "Failed";
 }
 
-bool Item::is_ready_pod() const {
-  const bool is_ready =
-      has(brief, R"({"type":"Ready","status":"True"})") || has(brief, R"({"status":"True","type":"Ready"})");
-  return is_ready && !is_deleted();
-}
+bool Item::is_ready_pod() const { return brief != nullptr && brief->is_ready && !brief->is_deleted; }
 
 bool Inquiry::examine(const Value& object) {
   if (object.is_null() || depth_ >= kMostDepth) return false;
@@ -216,15 +227,24 @@ bool Inquiry::may_list(const std::string& resource, const std::string& ns) {
 
 const Items& Inquiry::list(const std::string& resource, const std::string& ns) {
   const Items& all = list_unread(resource, ns);
-  if (resource != "pods" || std::exchange(listing(resource, ns).has_briefs, true)) return all;
-  json::SeriesProjection brief(
-      {"kind", "apiVersion", "metadata.name", "metadata.namespace", "metadata.labels",
-       "metadata.deletionTimestamp", "metadata.ownerReferences.kind", "metadata.ownerReferences.name",
-       "metadata.ownerReferences.uid", "status.phase", "status.conditions.type", "status.conditions.status",
-       "status.containerStatuses.lastState.terminated.finishedAt",
-       "status.initContainerStatuses.lastState.terminated.finishedAt"});
-  for (std::size_t i = 0; i < all.size(); ++i)
-    all[i]->brief = spend(0) ? brief.copy(text_in_series(all, i)) : "{}";
+  if (resource != "pods") return all;
+  TextMap<PodBrief>& briefs = listing(resource, ns).briefs;
+  if (!briefs.empty()) return all;
+  json::SeriesProjection brief({"kind", "apiVersion", "metadata.namespace", "metadata.labels",
+                                "metadata.deletionTimestamp", "metadata.ownerReferences.kind",
+                                "metadata.ownerReferences.name", "metadata.ownerReferences.uid",
+                                "status.phase", "status.conditions.type", "status.conditions.status",
+                                "status.containerStatuses.lastState.terminated.finishedAt",
+                                "status.initContainerStatuses.lastState.terminated.finishedAt"});
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const std::string_view json = spend(0) ? brief.copy(text_in_series(all, i)) : "{}";
+    auto known = briefs.find(json);
+    if (known == briefs.end()) {
+      known = briefs.emplace(json, PodBrief()).first;
+      known->second = read_brief(known->first);
+    }
+    all[i]->brief = &known->second;
+  }
   return all;
 }
 
@@ -249,7 +269,7 @@ const Items& Inquiry::owned(const std::string& resource, const Value& owner) {
     index.emplace();
     for (Item* item : all) {
       if (!spend(0)) break;
-      visit_elements(item->part("metadata.ownerReferences"), [&](const Item& one) {
+      visit_elements(item->owners(), [&](const Item& one) {
         Items& dependents = (*index)[one.string("uid")];
         // An object can name one uid thousands of times.
         if (dependents.empty() || dependents.back() != item) dependents.push_back(item);

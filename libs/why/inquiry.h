@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "libs/common/base/text_map.h"
 #include "libs/why/why.h"
 #include "libs/why/words.h"
 
@@ -34,15 +35,24 @@ struct Finding {
   Finding& step(std::string_view advice, const std::string& command_line = "");
 };
 
+// The few fields of listed pods that most rules need. The healthy pods of a workload share one.
+struct PodBrief {
+  std::string_view json, owners;  // `owners` is the JSON of metadata.ownerReferences
+  bool is_deleted = false, is_ready = false, waits_for_resize = false, has_restarted = false;
+};
+
 // A listed object. Most are never parsed, because a namespace may have 100,000 pods.
 struct Item {
   std::string_view json;
-  std::string brief = {};  // for a listed pod: the few fields that part() can find
+  const PodBrief* brief = nullptr;  // for a listed pod; part() then finds only its fields, and the name
   std::unique_ptr<const Value> parsed = nullptr;
 
   std::string_view part(std::string_view path) const;  // the JSON of a field, or ""
   std::string_view string(std::string_view path) const;
   std::string name() const { return std::string(string("metadata.name")); }
+  std::string_view owners() const {
+    return brief != nullptr ? brief->owners : part("metadata.ownerReferences");
+  }
   bool is_deleted() const;
   bool is_finished_pod() const;
   bool is_ready_pod() const;
@@ -112,9 +122,10 @@ class Inquiry {
 
  private:
   struct Listing {
-    bool is_allowed = false, has_briefs = false;
+    bool is_allowed = false;
     std::vector<Item> storage;
     Items all;
+    TextMap<PodBrief> briefs;
     std::optional<std::map<std::string_view, Items>>
         by_uid;  // by owner; events by the object that they concern
     std::optional<std::vector<PodGroup>> groups;

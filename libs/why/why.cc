@@ -88,7 +88,7 @@ void check_content(Inquiry& q, const std::string& ns) {
         home = object->string("metadata.namespace");
         by_owners = {};
       }
-      const auto [known, is_new] = by_owners.try_emplace(object->part("metadata.ownerReferences"));
+      const auto [known, is_new] = by_owners.try_emplace(object->owners());
       if (is_new) known->second = belongs_to_workload(q, home, known->first);
       return known->second && !object->is_deleted();
     });

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Measures the endpoints below /insight/v1 with 100,000 running pods: at rest, and while 1,000 of them change each second. Prints medians.
+Then it measures `why` in the cluster of why.py.
 
 usage: insight_goals.py BUILD_DIR [--quick] [--rounds N] [--idle]
 """
@@ -11,6 +12,7 @@ import subprocess
 import threading
 import time
 
+import why
 from processes import Server, check, row
 
 PODS = "/api/v1/namespaces/default/pods"
@@ -90,6 +92,11 @@ def main():
     server = Server(programs / "api-server")
     try:
         measure(server.start(), programs, 12_000 if options.quick else 100_000, 1 if options.quick else options.rounds, options.idle)
+    finally:
+        server.remove()
+    server = Server(programs / "api-server")
+    try:
+        why.measure(server.start(), 600 if options.quick else 30_000, 1 if options.quick else options.rounds)
     finally:
         server.remove()
 
