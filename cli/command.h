@@ -70,5 +70,7 @@ struct Command {
 
 // All commands, in the order of their names.
 std::vector<Command> all_commands();
+// The commands whose names are among `words`. Describing all commands takes more than a millisecond.
+std::vector<Command> commands_among(const std::vector<std::string>& words);
 
 }  // namespace coxswain::cli

@@ -55,7 +55,7 @@ int run_command(const Command& command, const flags::Parsed& parsed, const Globa
 }
 
 int run_program(std::vector<std::string> words) {
-  const Command program = whole_program();
+  Command program = program_with(commands_among(words));
   if (const int code = become_plugin(program, words); code != 0) return code;
   GlobalOptions global;
   const Result<Preferences> loaded = load_preferences(words);
@@ -64,7 +64,10 @@ int run_program(std::vector<std::string> words) {
   if (ui::take_mark_of_child()) preferences = {};
   flags::Syntax syntax = program_syntax(program, global, words);
   const CommandPreference* alias = expand_alias(preferences, syntax, words);
-  if (alias != nullptr) syntax = program_syntax(program, global, words);
+  if (alias != nullptr) {
+    program = program_with(commands_among(words));
+    syntax = program_syntax(program, global, words);
+  }
   const flags::Parsed parsed = parse(syntax, words, [&](const flags::Parsed& command) {
     std::vector<std::string> names;
     chosen_command(program, command, names);
@@ -82,7 +85,7 @@ int run_program(std::vector<std::string> words) {
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences
   if (parsed.outcome == Outcome::kUnknownWord)
-    return wrong_use * fail_usage(explain_unknown_word(parsed, command));
+    return wrong_use * fail_usage(explain_unknown_word(parsed, names.empty() ? whole_program() : command));
   if (parsed.outcome == Outcome::kInvalid)
     return wrong_use *
            fail_usage(parsed.problem + "\n`" + parsed.command() + " --help` explains its arguments");

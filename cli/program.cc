@@ -107,7 +107,9 @@ flags::Syntax syntax_of(const Command& command, GlobalOptions& global,
 
 }  // namespace
 
-Command whole_program() {
+Command whole_program() { return program_with(all_commands()); }
+
+Command program_with(std::vector<Command> commands) {
   return {.name = "coxctl",
           .summary = "coxctl talks to a Coxswain (or any Kubernetes) API server",
           .examples =
@@ -117,7 +119,7 @@ Command whole_program() {
               "  coxctl logs web-abc12 -f\n"
               "  coxctl scale deployment/web --replicas=5",
           .connects = false,
-          .commands = all_commands()};
+          .commands = std::move(commands)};
 }
 
 flags::Syntax program_syntax(const Command& program, GlobalOptions& global,

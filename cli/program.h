@@ -8,6 +8,8 @@ namespace coxswain::cli {
 
 // coxctl itself, with all commands below it.
 Command whole_program();
+// coxctl itself, with only these commands below it.
+Command program_with(std::vector<Command> commands);
 
 // The result points to variables in `program` and `global`, so they must outlive it. Only coxctl itself and
 // the commands that `words` name get all global flags; a command's own flag hides one of the same name.
