@@ -4,6 +4,7 @@
 #include "cli/warnings.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
+#include "libs/http/direct_client.h"
 
 namespace coxswain::cli {
 namespace {
@@ -84,7 +85,7 @@ class ClusterTransport final : public http::AsyncClient {
     prepared.server.connect_timeout_ms = connect_timeout_ms_;
     const std::lock_guard lock(mutex_);
     if (client_ == nullptr || login_ != prepared.login) {
-      COX_ASSIGN_OR_RETURN(auto client, http::make_async_client(prepared.server));
+      COX_ASSIGN_OR_RETURN(auto client, http::make_direct_client(prepared.server));
       client_ = printing_warnings(std::move(client));
       login_ = prepared.login;
     }

@@ -150,12 +150,16 @@ Proxies& proxies() {
   return all;
 }
 
-void use_proxy(CURL* handle, const std::string& base_url) {
+std::string proxy_of(const std::string& base_url) {
   const std::lock_guard lock(proxies().mutex);
   const auto found = proxies().urls.find(base_url);
-  const bool has_proxy = found != proxies().urls.end() && !found->second.empty();
-  curl_easy_setopt(handle, CURLOPT_PROXY, has_proxy ? found->second.c_str() : "");
-  if (!has_proxy) return;
+  return found == proxies().urls.end() ? "" : found->second;
+}
+
+void use_proxy(CURL* handle, const std::string& base_url) {
+  const std::string proxy = proxy_of(base_url);
+  curl_easy_setopt(handle, CURLOPT_PROXY, proxy.c_str());
+  if (proxy.empty()) return;
   curl_easy_setopt(handle, CURLOPT_NOPROXY, "");
   curl_easy_setopt(handle, CURLOPT_HTTPPROXYTUNNEL, 1L);
   curl_easy_setopt(handle, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
@@ -168,6 +172,8 @@ void set_proxy(const std::string& base_url, const std::string& proxy_url) {
   // With socks5h, the proxy resolves the name of the server, which may be known only behind it.
   proxies().urls[base_url] = proxy_url.starts_with("socks5:") ? "socks5h" + proxy_url.substr(6) : proxy_url;
 }
+
+bool has_proxy(const std::string& base_url) { return !proxy_of(base_url).empty(); }
 
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
@@ -234,9 +240,9 @@ void CurlServer::configure(CURL* handle) const {
   // Redirects are not followed, so that this client's credentials are never used with another server.
   curl_easy_setopt(handle, CURLOPT_FOLLOWLOCATION, 0L);
   curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
-  curl_easy_setopt(handle, CURLOPT_TCP_KEEPALIVE, 1L);  // a watch notices that its server's machine is gone
-  curl_easy_setopt(handle, CURLOPT_TCP_KEEPIDLE, 30L);
-  curl_easy_setopt(handle, CURLOPT_TCP_KEEPINTVL, 10L);
+  curl_easy_setopt(handle, CURLOPT_TCP_KEEPALIVE, 1L);
+  curl_easy_setopt(handle, CURLOPT_TCP_KEEPIDLE, long{kKeepAliveIdleSeconds});
+  curl_easy_setopt(handle, CURLOPT_TCP_KEEPINTVL, long{kKeepAliveIntervalSeconds});
   curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(options.connect_timeout_ms));
   if (!options.unix_socket.empty())
     curl_easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH, options.unix_socket.c_str());

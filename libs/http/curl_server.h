@@ -33,6 +33,8 @@ class CurlServer {
 };
 
 constexpr std::size_t kMaxErrorBody = 1024 * 1024;  // see Client::stream()
+// With TCP keep-alive, a watch notices that its server's machine is gone.
+constexpr int kKeepAliveIdleSeconds = 30, kKeepAliveIntervalSeconds = 10;
 
 // Offers HTTP/2 in the TLS handshake without telling libcurl, for a caller that speaks it itself. Call it
 // after configure().
