@@ -8,7 +8,7 @@ target_compile_definitions(cox_http_server PRIVATE BOOST_ENABLE_ASSERT_HANDLER)
 coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc direct_client.cc direct_connection.cc http2_client_session.cc kept_connections.cc multiplexing_client.cc shown_ca.cc tunnel.cc
   DEPS cox_http_message cox_base cox_log
   PRIVATE_DEPS cox_files cox_threads cox_tls PkgConfig::NGHTTP2 CURL::libcurl OpenSSL::SSL OpenSSL::Crypto)
-# A program that links this loads libcurl only when it calls it (decision 0125).
+# A program that links this loads libcurl only when it calls it (decision 0121).
 add_library(cox_curl_on_demand OBJECT curl_on_demand.cc)
 target_link_libraries(cox_curl_on_demand PRIVATE CURL::libcurl)
 target_link_options(cox_curl_on_demand INTERFACE LINKER:--as-needed)

@@ -1,4 +1,4 @@
-// Stands in for libcurl in a program that seldom needs it, and loads it at the first call (decision 0125). If
+// Stands in for libcurl in a program that seldom needs it, and loads it at the first call (decision 0121). If
 // a function is missing here, the linker takes it from libcurl, which is then loaded at every start again.
 #include <dlfcn.h>
 

@@ -1,5 +1,5 @@
 // A client for a program that starts often and ends soon. It makes ordinary calls without libcurl, which
-// takes longer to load than a call takes (decision 0125).
+// takes longer to load than a call takes (decision 0121).
 #pragma once
 
 #include <memory>

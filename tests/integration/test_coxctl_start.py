@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""coxctl loads libcurl only when it needs it, and its direct connections behave like those of libcurl (decision 0125)."""
+"""coxctl loads libcurl only when it needs it, and its direct connections behave like those of libcurl (decision 0121)."""
 import contextlib
 import threading
 
