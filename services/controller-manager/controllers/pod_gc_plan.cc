@@ -10,6 +10,19 @@ constexpr std::int64_t kQuarantineMs = 40'000;  // the cache may not show a new 
 // collected, because its Job would wait for it.
 bool is_done(const PodView& pod) { return pod.waits_for_finalizers && pod.finished(); }
 
+// Kubernetes takes the oldest pods of the cluster. One tenant could then delete the results of all others.
+std::vector<PodPointer> oldest_of_largest_namespaces(std::vector<PodPointer> pods, std::int64_t count) {
+  std::ranges::sort(pods, std::greater(), [](const PodPointer& pod) { return pod->metadata.created_ms; });
+  std::map<std::string_view, std::size_t> seen;
+  std::vector<std::pair<std::size_t, std::size_t>>
+      ranks;  // how many pods are newer: in its namespace, and in all
+  for (const PodPointer& pod : pods) ranks.emplace_back(seen[pod->metadata.namespace_]++, ranks.size());
+  std::ranges::sort(ranks, std::greater());
+  std::vector<PodPointer> out;
+  for (std::int64_t i = 0; i < count; ++i) out.push_back(pods[ranks[i].second]);
+  return out;
+}
+
 }  // namespace
 
 bool ends_without_kubelet(const PodView& pod) {
@@ -34,10 +47,7 @@ PodGcPlan plan_pod_gc(const PodGcInput& input) {
   }
   const std::int64_t surplus = static_cast<std::int64_t>(finished.size()) - input.terminated_threshold;
   if (input.terminated_threshold <= 0 || surplus <= 0) return plan;
-  std::sort(finished.begin(), finished.end(), [](const PodPointer& a, const PodPointer& b) {
-    return a->metadata.created_ms < b->metadata.created_ms;
-  });
-  plan.remove.insert(plan.remove.end(), finished.begin(), finished.begin() + surplus);
+  plan.remove.append_range(oldest_of_largest_namespaces(std::move(finished), surplus));
   return plan;
 }
 

@@ -38,6 +38,21 @@ TEST_CASE(
   CHECK(plan_pod_gc(input).orphaned.size() == 1);
 }
 
+TEST_CASE("pod garbage: a namespace with many finished pods does not displace those of others") {
+  PodGcInput input{.nodes = {"n"}, .terminated_threshold = 5};
+  for (const std::string name : {"a1", "b1", "b2", "b3", "c1", "c2", "c3", "c4", "c5"}) {
+    auto pod = std::make_shared<PodView>();
+    pod->metadata.namespace_ = name.substr(0, 1);
+    pod->metadata.name = name;
+    pod->metadata.created_ms = std::ssize(input.pods);
+    pod->phase = "Failed";
+    input.pods.push_back(pod);
+  }
+  std::set<std::string> removed;
+  for (const PodPointer& pod : plan_pod_gc(input).remove) removed.insert(pod->metadata.name);
+  CHECK(removed == std::set<std::string>{"b1", "c1", "c2", "c3"});
+}
+
 TEST_CASE("pod garbage: a pod that only waits for its finalizers is not deleted again and again") {
   struct Row {
     const char* what;

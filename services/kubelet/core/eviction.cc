@@ -84,9 +84,18 @@ std::vector<const Candidate*> not_spared(const Shortage& shortage, const std::ve
   return out;
 }
 
+// A pod cannot request processes, so the average of all pods counts as its request. Otherwise pods with a
+// high priority could take all PIDs, and get all small pods evicted first.
+std::int64_t implied_request(const Shortage& shortage, const std::vector<Candidate>& pods) {
+  if (shortage.what != Shortage::Of::kProcesses) return 0;
+  std::int64_t sum = 0;
+  for (const Candidate& c : pods) sum += c.use ? used_by(shortage, c) : 0;
+  return sum / std::ssize(pods);
+}
+
 // The pod with the lowest rank is evicted first.
-auto eviction_rank(const Shortage& shortage, const Candidate& candidate) {
-  const std::int64_t above = used_by(shortage, candidate) - requested_by(shortage, *candidate.pod);
+auto eviction_rank(const Shortage& shortage, const Candidate& candidate, std::int64_t implied) {
+  const std::int64_t above = used_by(shortage, candidate) - requested_by(shortage, *candidate.pod) - implied;
   return std::tuple(candidate.use.has_value(), above <= 0, candidate.pod->spec.priority.value_or(0), -above);
 }
 
@@ -161,9 +170,9 @@ std::vector<Eviction> relieve(const Shortage& shortage, const std::vector<Candid
   for (const Candidate* c : large)
     if (c->over) out.push_back(eviction_of(shortage, *c));
   if (!out.empty() || large.empty()) return out;
-  const auto first = std::min_element(large.begin(), large.end(), [&](const auto* a, const auto* b) {
-    return eviction_rank(shortage, *a) < eviction_rank(shortage, *b);
-  });
+  const std::int64_t implied = implied_request(shortage, pods);
+  const auto first = std::ranges::min_element(
+      large, {}, [&](const Candidate* c) { return eviction_rank(shortage, *c, implied); });
   return {eviction_of(shortage, **first)};
 }
 
