@@ -106,6 +106,9 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   else
     print_audit_events(events);
   const bool is_complete = report_searched_servers(*list);
+  if (const std::string since = list->get_string("completeSince"); !since.empty())
+    complain("Events before " + since +
+             " may be missing, because a log file was full. A user who floods the log loses events first.\n");
   if (std::ssize(events) == options.limit)
     complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
              ", or raise --limit.\n");

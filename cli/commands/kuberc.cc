@@ -96,7 +96,8 @@ Result<void> set_in_kuberc(const GlobalOptions& global, const KubercOptions& o) 
   std::filesystem::path target = std::filesystem::canonical(path, error);
   if (error) target = path;
   std::filesystem::create_directories(target.parent_path(), error);
-  COX_RETURN_IF_ERROR(write_file_atomic(target, yaml::write(document_of(preferences), true), 0644));
+  const int mode = 0600;  // a default flag can have a token
+  COX_RETURN_IF_ERROR(write_file_atomic(target, yaml::write(document_of(preferences), true), mode));
   say("Updated " + path + "\n");
   return {};
 }

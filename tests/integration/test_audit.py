@@ -120,6 +120,7 @@ def test_a_flood_displaces_no_event_of_another_user(s):
     s.start()
     created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "evidence"}})
     s.call("GET", f"{DEFAULT}/secrets/evidence")
+    check("completeSince" not in s.call("GET", "/audit/v1/events").json(), "no file has been rotated yet")
     flood = s.connect(user(s, "mallory", {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "delete"]}))
     for method, count in (("DELETE", 1_000), ("GET", 4_500)):
         for _ in range(count):
@@ -127,6 +128,10 @@ def test_a_flood_displaces_no_event_of_another_user(s):
     s.call("DELETE", f"{DEFAULT}/secrets/evidence?a={'x' * 4000}", connection=flood)
     equal([row[:2] for row in coxctl_audit(s, "--reads", "secret/evidence")],
           [["kubernetes-admin", "create"], ["kubernetes-admin", "get"], ["mallory", "delete"]], "the history")
+    since = s.call("GET", "/audit/v1/events").json()["completeSince"]
+    equal(since, json.loads((s.data / "audit/bulk.log.1").read_text().split("\n")[0])["stageTimestamp"], "the end of the gap")
+    said = subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", s.data / "kubeconfig/admin.conf"], capture_output=True, text=True)
+    check(f"Events before {since} may be missing" in said.stderr, said.stderr)
 
 
 def test_insight_requests_use_up_no_share_of_changes_or_of_secret_reads(s):

@@ -196,6 +196,7 @@ def test_kuberc_gives_aliases_and_default_flags(s):
                  "defaults --command get --option output=json --option namespace=kube-system",
                  "defaults --command delete --option interactive=true"):
         has(coxctl(s, "kuberc", "set", "--section", *line.split()), f"Updated {s.home}/.kube/kuberc")
+    equal((s.home / ".kube/kuberc").stat().st_mode & 0o777, 0o600, "the mode of the file")
     has(coxctl(s, "kuberc", "set", "--section", "defaults", "--command", "get", code=1), "--overwrite")
     equal(coxctl(s, "kuberc", "view", "-o", "jsonpath={.aliases[0].prependArgs[0]}"), "ns", "the stored alias")
     equal(coxctl(s, "spaces", "default"), "namespace/default\n", "the output of the alias")

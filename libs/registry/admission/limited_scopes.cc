@@ -11,11 +11,6 @@
 namespace coxswain::registry {
 namespace {
 
-// No other PriorityClass can have a name with this prefix.
-bool is_critical(const Operation& operation) {
-  return operation.object.get_string_path({"spec", "priorityClassName"}).starts_with("system-");
-}
-
 // The scheduler keeps the selected pods away from this one, whether they agree or not. The other kinds of
 // affinity restrict only the pod itself.
 bool repels_other_namespaces(const Operation& operation) {
@@ -29,17 +24,6 @@ bool repels_other_namespaces(const Operation& operation) {
       });
 }
 
-struct LimitedScope {
-  std::string_view name;
-  bool (*is_needed)(const Operation&);
-  std::string_view what;
-};
-
-constexpr LimitedScope kLimitedScopes[] = {
-    {"PriorityClass", is_critical, "a critical PriorityClass"},
-    {"CrossNamespacePodAffinity", repels_other_namespaces, "a required podAntiAffinity for other namespaces"},
-};
-
 // Without Pod Security, a pod can be root on its node, so this rule would protect nothing.
 bool is_confined(AdmissionView& view, const Operation& operation) {
   const json::Value* ns = view.find("", "namespaces", "", operation.ns);
@@ -47,33 +31,45 @@ bool is_confined(AdmissionView& view, const Operation& operation) {
          pod_standards::standards_of(*ns).enforce.level != pod_standards::Level::kPrivileged;
 }
 
-bool names_scope(const json::Value& quota, std::string_view scope) {
-  return json::has_string(json::list_at_path(quota, {"spec", "scopes"}), scope) ||
+// `value` is "" for a scope without values. Otherwise the quota must name it: a quota for all classes is
+// meant as a limit, and not as a permission.
+bool names_scope(const json::Value& quota, std::string_view scope, std::string_view value) {
+  const auto names_it = [&](const json::Value& term) {
+    return term.get_string("scopeName") == scope &&
+           (value.empty() || json::has_string(json::list_at(term, "values"), value));
+  };
+  return (value.empty() && json::has_string(json::list_at_path(quota, {"spec", "scopes"}), scope)) ||
          std::ranges::any_of(json::list_at_path(quota, {"spec", "scopeSelector", "matchExpressions"}),
-                             [&](const json::Value& term) { return term.get_string("scopeName") == scope; });
+                             names_it);
 }
 
-bool has_quota(AdmissionView& view, const Operation& operation, std::string_view scope) {
+bool lacks_quota(AdmissionView& view, const Operation& operation, std::string_view scope,
+                 std::string_view value = {}) {
   const api::QuotaKind pods("", "pods");
-  return std::ranges::any_of(view.list("", "resourcequotas", operation.ns), [&](const auto& quota) {
-    return names_scope(*quota, scope) && pods.in_scopes(*quota, operation.object);
-  });
+  return is_confined(view, operation) &&
+         std::ranges::none_of(view.list("", "resourcequotas", operation.ns), [&](const auto& quota) {
+           return names_scope(*quota, scope, value) && pods.in_scopes(*quota, operation.object);
+         });
+}
+
+std::string needs_quota(const std::string& what, const std::string& term) {
+  return "insufficient quota to match these scopes: this namespace enforces Pod Security, so " + what +
+         " needs a ResourceQuota. Remove it from the pod, or ask an administrator for a quota with this in "
+         "spec.scopeSelector.matchExpressions: {" +
+         term + "}";
 }
 
 // The priority and the pod affinity of a pod cannot be changed.
 std::string refuse(AdmissionView& view, const Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
-  for (const LimitedScope& scope : kLimitedScopes) {
-    if (!scope.is_needed(operation) || !is_confined(view, operation) ||
-        has_quota(view, operation, scope.name))
-      continue;
-    const std::string name(scope.name);
-    return "insufficient quota to match these scopes: " + name +
-           ". This namespace enforces Pod Security, so " + std::string(scope.what) +
-           " needs a ResourceQuota with that scope. Remove it from the pod, or ask an administrator to run: "
-           "kubectl create quota NAME --namespace " +
-           operation.ns + " --hard pods=COUNT --scopes " + name;
-  }
+  // Only the critical classes can have a name with this prefix.
+  const std::string priority = operation.object.get_string_path({"spec", "priorityClassName"});
+  if (priority.starts_with("system-") && lacks_quota(view, operation, "PriorityClass", priority))
+    return needs_quota("a critical PriorityClass",
+                       "scopeName: PriorityClass, operator: In, values: [" + priority + "]");
+  if (repels_other_namespaces(operation) && lacks_quota(view, operation, "CrossNamespacePodAffinity"))
+    return needs_quota("a required podAntiAffinity for other namespaces",
+                       "scopeName: CrossNamespacePodAffinity, operator: Exists");
   return {};
 }
 

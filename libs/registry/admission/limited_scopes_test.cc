@@ -13,9 +13,9 @@ std::string required(const std::string& kind, const std::string& namespaces) {
          namespaces + R"(,"labelSelector":{},"topologyKey":"kubernetes.io/hostname"}]}})";
 }
 
-std::string selects_class(const std::string& name) {
-  return R"("scopeSelector":{"matchExpressions":[{"scopeName":"PriorityClass","operator":"In","values":[")" +
-         name + R"("]}]})";
+std::string selects_class(const std::string& name, const std::string& by = "In") {
+  return R"("scopeSelector":{"matchExpressions":[{"scopeName":"PriorityClass","operator":")" + by +
+         R"(","values":[")" + name + R"("]}]})";
 }
 
 }  // namespace
@@ -35,12 +35,14 @@ TEST_CASE("a namespace with Pod Security needs a quota to displace the pods of o
       {"baseline", critical, R"("scopes":["BestEffort"])", priority},
       {"baseline", critical, selects_class("system-cluster-critical"), priority},
       {"baseline", critical, selects_class("system-node-critical"), ""},
-      {"baseline", critical, R"("scopes":["PriorityClass"])", ""},
+      {"baseline", critical, R"("scopes":["PriorityClass"])", priority},
+      {"baseline", critical, selects_class("system-node-critical", "NotIn"), priority},
+      {"baseline", critical, selects_class("low", "NotIn"), priority},
       {"baseline", critical, "", "", "kube-system"},
       {"privileged", critical, "", ""},
       {"baseline", repels_all, "", affinity},
       {"baseline", required("podAntiAffinity", R"("namespaces":["default","other"])"), "", affinity},
-      {"baseline", repels_all + "," + critical, R"("scopes":["PriorityClass"])", affinity},
+      {"baseline", repels_all + "," + critical, selects_class("system-node-critical"), affinity},
       {"baseline", repels_all, R"("scopes":["CrossNamespacePodAffinity"])", ""},
       {"baseline", required("podAntiAffinity", R"("namespaces":["default"])"), "", ""},
       {"baseline", required("podAffinity", R"("namespaceSelector":{})"), "", ""},
@@ -60,6 +62,6 @@ TEST_CASE("a namespace with Pod Security needs a quota to displace the pods of o
         "POST", ns + "/pods", c.missing_scope.empty() ? 201 : 403,
         R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}],)" + c.spec + "}}");
     if (!c.missing_scope.empty())
-      CHECK_THAT(answer.get_string("message"), Catch::EndsWith("--scopes " + c.missing_scope));
+      CHECK_THAT(answer.get_string("message"), Catch::Contains("{scopeName: " + c.missing_scope));
   }
 }

@@ -57,7 +57,8 @@ ServerAnswer ask_server(const Core& core, const std::string& address, const std:
   json::Value* items = list->find("items");
   if (items == nullptr || !items->is_array())
     return {{.address = address, .error = "it sent no list of events"}};
-  return {{.address = address, .events = std::move(items->as_array())}, list->get_string("member")};
+  return {{.address = address, .found = {std::move(items->as_array()), list->get_string("completeSince")}},
+          list->get_string("member")};
 }
 
 // An api-server that has stopped has no lease, but it is still a member of the store.
@@ -80,6 +81,11 @@ void add_members(const Core& core, std::vector<ServerAnswer>& answers) {
 }
 
 }  // namespace
+
+void FoundEvents::add(FoundEvents more) {
+  std::ranges::move(more.events, std::back_inserter(events));
+  complete_since = std::max(complete_since, more.complete_since);
+}
 
 std::string own_member_id(const Core& core) {
   const store::StoreAdmin* admin = core.options.store_admin;

@@ -10,11 +10,18 @@
 
 namespace coxswain::registry {
 
+struct FoundEvents {
+  json::Array events;
+  std::string complete_since;  // older events may have been rotated away; "" if none were
+
+  void add(FoundEvents more);
+};
+
 struct SearchedServer {
   std::string address;  // "10.0.0.1:6443"; empty if it is unknown
   std::string name{};   // its name as a member of the built-in store, or empty
   std::string error{};  // why it was not searched; empty if it was
-  json::Array events{};
+  FoundEvents found{};
 };
 
 // The id of this api-server as a member of the built-in store, or "". Answers have it in the field `member`.

@@ -116,13 +116,22 @@ void keep_latest(json::Array& events, std::size_t limit) {
   events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(std::min(limit, events.size())));
 }
 
-json::Value event_list(json::Array events) {
+// Returns the time of the oldest event if the file has all its backups, and otherwise "".
+std::string start_after_rotation(const AuditFile& file) {
+  if (file.path.empty()) return "";
+  std::string line;
+  std::getline(std::ifstream(file.name(file.backups)), line);
+  return json::parse(line).value_or({}).get_string("stageTimestamp");
+}
+
+json::Value event_list(FoundEvents found) {
   json::Value list = json::Value::object({{"kind", "EventList"}, {"apiVersion", "audit.k8s.io/v1"}});
-  list.set("items", std::move(events));
+  list.set("items", std::move(found.events));
+  if (!found.complete_since.empty()) list.set("completeSince", found.complete_since);
   return list;
 }
 
-json::Array search_own_log(const CallPtr& call, std::size_t limit) {
+FoundEvents search_own_log(const CallPtr& call, std::size_t limit) {
   Auditor& auditor = *call->core.options.auditor;
   auditor.flush();
   const AuditSettings& settings = auditor.settings;
@@ -131,11 +140,13 @@ json::Array search_own_log(const CallPtr& call, std::size_t limit) {
     files.push_back(&settings.refusals);
   else if (query_bool(call->request(), "reads"))
     files.insert(files.end(), {&settings.reads, &settings.bulk_reads, &settings.bulk_insight});
-  json::Array events;
-  for (const AuditFile* file : files)
-    std::ranges::move(search_rotated_files(*call, *file, limit), std::back_inserter(events));
-  keep_latest(events, limit);
-  return events;
+  FoundEvents found;
+  for (const AuditFile* file : files) {
+    json::Array events = search_rotated_files(*call, *file, limit);
+    found.add({std::move(events), start_after_rotation(*file)});
+  }
+  keep_latest(found.events, limit);
+  return found;
 }
 
 void respond_with_own_events(const CallPtr& call, std::size_t limit) {
@@ -144,25 +155,25 @@ void respond_with_own_events(const CallPtr& call, std::size_t limit) {
   respond_json(call, 200, list);
 }
 
-void respond_with_all_events(const CallPtr& call, json::Array events, std::size_t limit,
+void respond_with_all_events(const CallPtr& call, FoundEvents found, std::size_t limit,
                              const std::stop_token& stop) {
   std::string target = std::string(kAuditSearchPath) + "?local=true";
   for (const auto& [key, value] : call->request().query)
     target += "&" + url_encode(key) + "=" + url_encode(value);
   json::Value servers = json::Value::array();
   for (SearchedServer& server : search_other_servers(call->core, target, stop)) {
-    std::ranges::move(server.events, std::back_inserter(events));
+    found.add(std::move(server.found));
     json::Value entry = json::Value::object({{"address", server.address}, {"name", server.name}});
     if (!server.error.empty()) entry.set("error", server.error);
     servers.push_back(std::move(entry));
   }
   // An api-server is asked twice if its old address still has a lease, and still leads to it.
   std::set<std::string> seen;
-  std::erase_if(events, [&](const json::Value& event) {
+  std::erase_if(found.events, [&](const json::Value& event) {
     return !seen.insert(event.get_string("auditID") + event.get_string("stage")).second;
   });
-  keep_latest(events, limit);
-  json::Value list = event_list(std::move(events));
+  keep_latest(found.events, limit);
+  json::Value list = event_list(std::move(found));
   list.set("servers", std::move(servers));
   respond_json(call, 200, list);
 }
@@ -174,7 +185,7 @@ void search_all_servers(const CallPtr& call, std::size_t limit) {
     return respond_status(
         call, api::too_many_requests("too many searches of the audit log are running; try again", 1));
   continue_on_worker(call, Lane::kOrdinary, [call, limit, place] {
-    json::Array own = search_own_log(call, limit);
+    FoundEvents own = search_own_log(call, limit);
     if (call->exchange->closed()) return;
     std::stop_source stop;
     call->core.log_threads.run(
