@@ -4,6 +4,7 @@
 #include <map>
 
 #include "cli/change.h"
+#include "cli/suggest.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
@@ -203,6 +204,18 @@ Result<std::vector<std::vector<std::string>>> permission_rows(const json::Value&
   std::vector<std::vector<std::string>> rows;
   for (auto& [key, row] : sorted) rows.push_back(std::move(row));
   return rows;
+}
+
+std::string warning_about_verb(const std::string& verb, bool is_url) {
+  const std::vector<std::string> known =
+      split(is_url ? "get put post head options delete patch *"
+                   : "get list watch create update patch delete deletecollection use bind impersonate "
+                     "approve sign escalate attest *",
+            ' ');
+  if (std::ranges::contains(known, verb)) return "";
+  const std::string similar = suggest(verb, known);
+  return "Warning: verb '" + verb + "' is not a known verb" +
+         (similar.empty() ? "" : "; did you mean '" + similar + "'?") + "\n";
 }
 
 Result<Reconciliation> reconcile_rbac(const json::Value& existing, const json::Value& wanted,

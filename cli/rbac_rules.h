@@ -13,6 +13,10 @@ namespace coxswain::cli {
 // The rows of `auth can-i --list` for the status of a SelfSubjectRulesReview: resource, URLs, names, verbs.
 Result<std::vector<std::vector<std::string>>> permission_rows(const json::Value& status);
 
+// RBAC allows any verb, so a typo would only lead to a misleading "no". Returns a line, or "" for a known
+// verb.
+std::string warning_about_verb(const std::string& verb, bool is_url);
+
 struct ReconcileOptions {
   bool remove_extra_permissions = false, remove_extra_subjects = false;
 };

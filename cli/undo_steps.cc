@@ -25,14 +25,14 @@ std::string label_in_plan(const json::Value& part) {
   return printable_line(shell_word(label_of_reference(object)) + (ns.empty() ? "" : " -n " + ns));
 }
 
-void print_undo_plan(const json::Value& plan) {
+void print_undo_plan(const json::Value& plan, bool is_proposal) {
   const auto line = [](const std::string& text) { say(printable_line(text) + "\n"); };
   const bool undeletes = plan.get_string("action") == "undelete";
   for (const json::Value& change : json::list_at(plan, "changes"))
     line(label_in_plan(plan) + (undeletes ? " was deleted by " : " was changed by ") +
          user_of_change(change) + " at " + time_of_change(change) + " (revision " +
          std::to_string(change.get_int("revision")) + ").");
-  if (!json::list_at(plan, "steps").empty()) line("To take that back:");
+  if (!json::list_at(plan, "steps").empty()) line(is_proposal ? "To take that back:" : "Taking that back:");
   if (!json::list_at(plan, "fields").empty()) {
     json::Value update = plan;
     update.set("type", "updated");
@@ -252,7 +252,8 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
   }
   if (!shown->is_object())
     return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
-  options.output.empty() ? print_undo_plan(*shown) : put(pretty_json(*shown) + "\n");
+  const bool asks = !options.yes && can_ask_user();
+  options.output.empty() ? print_undo_plan(*shown, options.dry_run || asks) : put(pretty_json(*shown) + "\n");
   if (options.dry_run) return 0;
   const json::Array& steps = json::list_at(*shown, "steps");
   const bool has_conflicts = !json::list_at(*shown, "conflicts").empty();
@@ -263,7 +264,7 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
   if (!options.partial && (has_conflicts || shown->get_bool("cut") || !json::list_at(*shown, "gaps").empty()))
     return fail(own_error(
         "nothing was changed, because the plan is not complete. Add --partial to carry it out anyway"));
-  if (!options.yes && can_ask_user() && !user_says_yes("Continue?")) {
+  if (asks && !user_says_yes("Continue?")) {
     complain("Nothing was changed.\n");
     return 1;
   }

@@ -48,19 +48,6 @@ int list_permissions(const GlobalOptions& global, const AuthOptions& o) {
   return 0;
 }
 
-// RBAC allows any verb and any resource, so a typo would only lead to a misleading "no".
-void warn_about_verb(const std::string& verb, bool is_url) {
-  const std::vector<std::string> known =
-      split(is_url ? "get put post head options delete patch *"
-                   : "get list watch create update patch delete deletecollection use bind impersonate "
-                     "approve sign escalate attest *",
-            ' ');
-  if (std::ranges::count(known, verb) > 0) return;
-  const std::string similar = suggest(verb, known);
-  complain("Warning: verb '" + verb + "' is not a known verb" +
-           (similar.empty() ? "" : "; did you mean '" + similar + "'?") + "\n");
-}
-
 json::Value resource_attributes(const ObjectSession& session, const AuthOptions& o, bool all_namespaces) {
   const std::size_t slash = o.target.find('/');
   const std::string type = o.target.substr(0, slash);
@@ -89,7 +76,7 @@ int run_can_i(const GlobalOptions& global, const AuthOptions& o) {
     return fail_usage("a URL has no subresource: leave out --subresource");
   std::optional<ObjectSession> session = connect_and_discover(global);
   if (!session) return 1;
-  warn_about_verb(o.verb, is_url);
+  complain(warning_about_verb(o.verb, is_url));
   const json::Value attributes = is_url ? json::Value::object({{"verb", o.verb}, {"path", o.target}})
                                         : resource_attributes(*session, o, global.all_namespaces);
   auto review = send_review(

@@ -406,10 +406,12 @@ Value Inquiry::answer(const std::string& subject, const std::string& state) {
                               : warnings > 0   ? " has " + counted(warnings, "warning")
                               : notes_.empty() ? " is healthy"
                                                : " shows no problem, but not everything was checked";
+  // After "has 1 problem:", the state would read as that problem.
+  const std::string detail = state.empty() ? "" : errors + warnings > 0 ? " (" + state + ")" : ": " + state;
   Value notes = Value::array();
   for (const std::string& sentence : notes_) notes.push_back(sentence);
   return Value::object({{"status", status},
-                        {"summary", clipped(subject + verdict + (state.empty() ? "" : ": " + state) + ".")},
+                        {"summary", clipped(subject + verdict + detail + ".")},
                         {"findings", std::move(shown)},
                         {"notes", std::move(notes)}});
 }

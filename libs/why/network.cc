@@ -311,11 +311,14 @@ void check_expiry(Inquiry& q, const Value& ingress, const Value& secret) {
                     ns_of(ingress)));
 }
 
-// check_route() knows whether a Service is still missing. An event stays after the Service is back.
-bool is_only_about_missing_services(const Value& event) {
-  return std::ranges::all_of(
-      split(text(event, "message"), api::kProblemSeparator),
-      [](const std::string& problem) { return problem.ends_with(api::kServiceIsMissing); });
+// The rules know whether a Service or a Secret is still missing. An event stays after the object is back.
+bool is_only_about_missing_objects(const Value& event, const std::set<std::string>& tls_secrets) {
+  return std::ranges::all_of(split(text(event, "message"), api::kProblemSeparator),
+                             [&](const std::string& problem) {
+                               return problem.ends_with(api::kServiceIsMissing) ||
+                                      (problem.ends_with(api::kSecretIsMissing) &&
+                                       tls_secrets.contains(between(problem, "the Secret ", " ")));
+                             });
 }
 
 }  // namespace
@@ -366,6 +369,7 @@ void check_ingress(Inquiry& q, const Value& ingress) {
   for (const Value& rule : items(ingress, "spec.rules")) {
     for (const Value& path : items(rule, "http.paths")) check_route(q, ingress, at(path, "backend"));
   }
+  std::set<std::string> tls_secrets;  // those that exist now
   for (const Value& tls : items(ingress, "spec.tls")) {
     const std::string& name = text(tls, "secretName");
     const Lookup secret = q.get("secrets", ns_of(ingress), name);
@@ -383,12 +387,13 @@ void check_ingress(Inquiry& q, const Value& ingress) {
                        : command({"create", "secret", "tls", name, "--cert=tls.crt", "--key=tls.key"},
                                  ns_of(ingress)));
     } else if (secret.object != nullptr) {
+      if (text(*secret.object, "type") == "kubernetes.io/tls") tls_secrets.insert(name);
       check_expiry(q, ingress, *secret.object);
     }
   }
   if (lacks_class) return;
   if (const Value& event = q.warning(ingress, api::kNotRouted);
-      !event.is_null() && !is_only_about_missing_services(event) &&
+      !event.is_null() && !is_only_about_missing_objects(event, tls_secrets) &&
       q.now_ms - time_at(event, "lastTimestamp") < kRecentMs)
     q.add(Level::kWarning, api::kNotRouted, ingress,
           "The ingress controller has recently reported rules that it cannot serve.")

@@ -1,7 +1,9 @@
 // Why a pod has no node. The scheduler's own filters run on a snapshot of the objects that the caller may
 // list.
 #include <algorithm>
+#include <ranges>
 
+#include "libs/api/meta/controller_reference.h"
 #include "libs/api/rules/ephemeral_volume.h"
 #include "libs/common/base/strings.h"
 #include "libs/scheduling/snapshot.h"
@@ -196,6 +198,42 @@ class Simulation {
     finding.cause = "No node can take the pod: " + listed(parts) + ".";
   }
 
+  // Counts the pods of this pod's controller that have no node.
+  std::int64_t waiting_pods() {
+    const Value* owner = api::controller_reference(pod_);
+    const std::string resource = owner == nullptr ? "" : workload_resource(text(*owner, "kind"));
+    const Value* found =
+        resource.empty() ? nullptr : q_.get(resource, ns_of(pod_), text(*owner, "name")).object;
+    if (found == nullptr) return 1;
+    return std::ranges::count_if(q_.owned("pods", *found), [](const Item* pod) {
+      return !pod->is_ready_pod() && pod->string("status.phase") == "Pending" &&
+             Item{pod->json}.part("spec.nodeName").empty();
+    });
+  }
+
+  // The advice makes room for one pod. Its siblings may need a smaller request.
+  void describe_share(Finding& finding, const Shortage& shortage) {
+    const std::int64_t pods = waiting_pods(), unit = shortage.resource == "memory" ? 1 << 20 : 1;
+    if (pods < 2) return;
+    std::vector<std::int64_t> rooms;
+    for (const NodeVerdict& verdict : verdicts_) {
+      const std::vector<Shortage> lacking = shortages(info_, *verdict.node);
+      if (verdict.objections.size() == 1 && lacking.size() == 1) rooms.push_back(lacking[0].free / unit);
+    }
+    const auto all_fit = [&](std::int64_t request) {
+      std::int64_t places = 0;
+      for (const std::int64_t room : rooms) places += std::min(room / request, pods);
+      return places >= pods;
+    };
+    const auto requests =
+        std::views::iota(std::int64_t{1}, std::min(shortage.free / unit, INT64_MAX - 1) + 1);
+    const auto most =
+        static_cast<std::int64_t>(std::ranges::partition_point(requests, all_fit) - requests.begin());
+    if (most > 0 && most < shortage.free / unit)
+      finding.because("The free " + shortage.resource + " is enough for all " + counted(pods, "waiting pod") +
+                      " if each requests at most " + amount_text(shortage.resource, most * unit) + ".");
+  }
+
   void describe_nodes(Finding& finding) {
     std::map<std::string, std::pair<Shortage, const NodeVerdict*>> roomiest;  // by resource
     std::map<std::string, Strings> tainted;
@@ -221,6 +259,7 @@ class Simulation {
                       ". The nearest miss is the node " + best.second->node->name + ", where " +
                       amount_text(resource, shown) + " is free.");
     }
+    if (roomiest.size() == 1) describe_share(finding, roomiest.begin()->second.first);
     if (has(reasons_, "Pod's node affinity") && !info_.node_selector.empty())
       finding.because("The pod's nodeSelector is " + labels_text(members(pod_, "spec.nodeSelector")) + ".");
     for (const auto& [taint, nodes] : tainted) {

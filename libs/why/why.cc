@@ -150,7 +150,6 @@ Value explain(const Value& object, Source& source, std::int64_t now_unix_ms) {
 Value explain_namespace(const std::string& ns, Source& source, std::int64_t now_unix_ms) {
   Inquiry q(source, now_unix_ms);
   check_content(q, ns);
-  // After "has 1 problem:", the number of pods would read as that problem.
   const bool counts_pods = q.findings.empty() && q.may_list("pods", ns);
   return q.answer("Namespace " + ns,
                   counts_pods ? "it has " + counted(std::ssize(q.list("pods", ns)), "pod") : "");

@@ -2,6 +2,7 @@
 // budgets.
 #include <algorithm>
 
+#include "libs/api/rules/changed_fields.h"
 #include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
 #include "libs/why/rules.h"
@@ -96,9 +97,33 @@ void advise_change(Finding& finding, const Value& workload, const std::string& a
                  command_on(workload, "get", {"-o", "yaml"}));
 }
 
+namespace {
+
+// `working` is the latest old ReplicaSet whose pods are ready.
+void advise_rollback(Finding& finding, const Value& deployment, const Value& working) {
+  constexpr std::size_t kMostChanges = 5;
+  const std::string revision = std::to_string(revision_of(working));
+  const api::Fields before = api::fields_of(at(working, "spec.template.spec"));
+  const api::Fields now = api::fields_of(at(deployment, "spec.template.spec"));
+  const auto shown = [](const Value* value) { return value == nullptr ? "nothing" : json::write(*value); };
+  const Strings paths = api::changed_paths(before, now);
+  for (std::size_t i = 0; i < std::min(paths.size(), kMostChanges); ++i) {
+    finding.because("Since revision " + revision + ", " + paths[i] + " has changed from " +
+                    shown(api::value_at(before, paths[i])) + " to " + shown(api::value_at(now, paths[i])) +
+                    ".");
+  }
+  if (paths.size() > kMostChanges)
+    finding.because(counted(std::ssize(paths), "field") + " have changed in all.");
+  finding.step("Go back to revision " + revision + ", whose pods are still ready.",
+               command_on(deployment, "rollout undo", {"--to-revision=" + revision}));
+  finding.step("See who has made the change.", command_on(deployment, "history"));
+}
+
+}  // namespace
+
 void check_deployment(Inquiry& q, const Value& deployment) {
   bool is_explained = false, has_old_pods = false, keeps_pods = false;
-  std::int64_t working_revision = 0;
+  const Value* working = nullptr;
   for (Item* item : q.owned("replicasets.apps", deployment)) {
     if (!q.spend(0)) break;
     const std::string_view existing = item->part("status.replicas");
@@ -113,8 +138,9 @@ void check_deployment(Inquiry& q, const Value& deployment) {
     keeps_pods = keeps_pods || cannot_delete_pods(set);
     if (!is_old) continue;
     has_old_pods = true;
-    if (!is_broken && !was_refused && number(set, "status.readyReplicas") > 0)
-      working_revision = std::max(working_revision, revision_of(set));
+    if (!is_broken && !was_refused && number(set, "status.readyReplicas") > 0 &&
+        revision_of(set) > (working == nullptr ? 0 : revision_of(*working)))
+      working = &set;
   }
   const Value& progress = condition(deployment, "Progressing");
   const bool is_stalled = text(progress, "reason") == "ProgressDeadlineExceeded";
@@ -132,10 +158,8 @@ void check_deployment(Inquiry& q, const Value& deployment) {
                                         : keeps_pods ? " waits for pods to be deleted."
                                                      : " waits for pods to become ready."));
     finding.because(is_stalled ? condition_text(progress) : "");
-    if (working_revision > 0)
-      finding.step(
-          "Go back to revision " + std::to_string(working_revision) + ", whose pods are still ready.",
-          command_on(deployment, "rollout undo", {"--to-revision=" + std::to_string(working_revision)}));
+    if (working != nullptr)
+      advise_rollback(finding, deployment, *working);
     else
       finding.step("See the earlier revisions.", command_on(deployment, "rollout history"));
   } else if (!is_explained && !has_old_pods && is_true(deployment, "ReplicaFailure")) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libs/api/rules/ingress_events.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
@@ -13,11 +14,7 @@ namespace {
 // The api-server lets this daemon read Secrets only with this selector.
 constexpr const char* kOnlyTls = "type=kubernetes.io/tls";
 
-Secrets::Read missing() {
-  return {"", make_error(ErrorCode::kNotFound,
-                         "does not exist in this namespace with the type kubernetes.io/tls: run kubectl "
-                         "create secret tls")};
-}
+Secrets::Read missing() { return {"", make_error(ErrorCode::kNotFound, api::kSecretIsMissing)}; }
 
 Result<CertificatePtr> certificate_in(const json::Value& secret) {
   constexpr std::size_t kMostBytes = 64 * 1024;

@@ -194,6 +194,9 @@ def test_find_ranks_its_results_and_says_where_they_matched(s):
           (0, 2, True, [{"type": "image", "field": "spec.containers[0].image", "value": "nginx:1"}]), "a cut answer")
     equal(coxctl(s, "find", "cart", "-n", "kube-system")[:2], (1, []), "nothing is found")
     check("Group system:masters * clusterrolebinding/cluster-admin clusterrole/cluster-admin" in coxctl(s, "who-can", "get", "pods")[1], "who-can")
+    lines = coxctl(s, "who-can", "get,list,wach", "secrets")[1]
+    for line in ("clusterrole/cluster-admin get,list,wach", "system:controller:resourcequota-controller list"):
+        check(any(one.endswith(line) for one in lines), f"{line!r} ends a line of {lines}")
 
 
 def test_the_tree_rolls_health_up_and_hides_what_the_caller_may_not_read(s):

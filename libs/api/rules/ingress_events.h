@@ -13,6 +13,9 @@ inline constexpr char kCertificateExpiresSoon[] = "CertificateExpiresSoon";
 inline constexpr char kProblemSeparator = ';';
 // Follows the name of a Service, and ends the problem.
 inline constexpr char kServiceIsMissing[] = " does not exist in this namespace: create it";
+// Follows the name of a Secret and a space, and ends the problem.
+inline constexpr char kSecretIsMissing[] =
+    "does not exist in this namespace with the type kubernetes.io/tls: run kubectl create secret tls";
 
 // An event about a certificate is valid only for the version of the Secret that it names.
 inline std::string secret_in_event(const std::string& name, const std::string& resource_version) {

@@ -180,20 +180,21 @@ json::Value describe_change(const archive::Change& change) {
 Version::Version(const store::EntryPtr& entry) {
   if (entry == nullptr || entry->value.empty()) return;
   object_ = object_of(*entry);
-  fields_ = fields_of(object_);
+  fields_ = api::fields_of(object_);
   if (const store::EntryPtr shown = without_secret_values(entry); shown != entry) {
     shown_object_ = object_of(*shown);
-    shown_fields_ = fields_of(shown_object_);
+    shown_fields_ = api::fields_of(shown_object_);
   }
 }
 
 bool Version::is_hidden(const std::string& path) const {
-  return !shown_object_.is_null() && !is_same_value(value_at(fields_, path), value_at(shown_fields_, path));
+  return !shown_object_.is_null() &&
+         !api::is_same_value(api::value_at(fields_, path), api::value_at(shown_fields_, path));
 }
 
 void Version::show(const std::string& path, std::string_view member, json::Value& out) const {
   constexpr std::size_t kMostValueBytes = 200;
-  const json::Value* value = value_at(fields_, path);
+  const json::Value* value = api::value_at(fields_, path);
   if (value == nullptr) return;
   if (is_hidden(path)) out.set("hidden", true);
   out.set(member, is_hidden(path) ? std::string("(hidden)")

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "libs/api/rules/changed_fields.h"
 #include "libs/registry/history/history.h"
 #include "libs/registry/insight/endpoint.h"
-#include "libs/registry/insight/field_changes.h"
 
 namespace coxswain::registry::insight {
 
@@ -67,14 +67,14 @@ class Version {
  public:
   explicit Version(const store::EntryPtr& entry);
   Version(const Version&) = delete;
-  const Fields& fields() const { return fields_; }  // with the values of Secrets
-  bool is_hidden(const std::string& path) const;    // whether the field has a value of a Secret
+  const api::Fields& fields() const { return fields_; }  // with the values of Secrets
+  bool is_hidden(const std::string& path) const;         // whether the field has a value of a Secret
   // Sets `member` to the start of the field's value as JSON text, or sets `hidden`.
   void show(const std::string& path, std::string_view member, json::Value& out) const;
 
  private:
   json::Value object_, shown_object_;
-  Fields fields_, shown_fields_;
+  api::Fields fields_, shown_fields_;
 };
 
 }  // namespace coxswain::registry::insight

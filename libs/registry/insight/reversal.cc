@@ -4,8 +4,8 @@
 #include <map>
 #include <optional>
 
+#include "libs/api/rules/changed_fields.h"
 #include "libs/api/rules/field_paths.h"
-#include "libs/registry/insight/field_changes.h"
 
 namespace coxswain::registry::insight {
 namespace {
@@ -20,9 +20,9 @@ class Reversal {
   explicit Reversal(std::set<std::string>& conflicts) : conflicts_(conflicts) {}
 
   std::optional<json::Value> of(const ThreeVersions& field, const std::string& path) {
-    if (is_same_value(field.before, field.after) || is_same_value(field.before, field.now))
+    if (api::is_same_value(field.before, field.after) || api::is_same_value(field.before, field.now))
       return copy(field.now);
-    if (is_same_value(field.after, field.now)) return copy(field.before);
+    if (api::is_same_value(field.after, field.now)) return copy(field.before);
     // An item that was added or removed is one unit, but a map such as the labels may come and go.
     const bool can_divide = (field.before != nullptr && field.after != nullptr) || !path.ends_with(']');
     const auto all_are = [&field](json::Type type) {
@@ -47,8 +47,9 @@ class Reversal {
     json::Value out = json::Value::object();
     const auto add = [&](const std::string& name) {
       const auto in = [&name](const json::Value* map) { return map == nullptr ? nullptr : map->find(name); };
-      if (std::optional<json::Value> value = of({in(field.before), in(field.after), in(field.now)},
-                                                longer_path(path, api::step_to_member(name, path.empty()))))
+      if (std::optional<json::Value> value =
+              of({in(field.before), in(field.after), in(field.now)},
+                 api::longer_path(path, api::step_to_member(name, path.empty()))))
         out.set(name, *std::move(value));
     };
     for (const json::Member& member : field.now->as_object()) add(member.first);
@@ -90,7 +91,7 @@ class Reversal {
       place = 1 + (items[step].now != nullptr ? std::ranges::find(order, step) : order.insert(place, step));
     json::Array out;
     for (const std::string& step : order) {
-      if (std::optional<json::Value> item = of(items[step], longer_path(path, step)))
+      if (std::optional<json::Value> item = of(items[step], api::longer_path(path, step)))
         out.push_back(*std::move(item));
     }
     return json::Value(std::move(out));

@@ -25,12 +25,12 @@ class Blame {
     if (change.revision != expected_) {
       const Version after(change.after);
       std::erase_if(open_, [&](const auto& field) {
-        return !is_same_value(value_at(after.fields(), field.first), field.second);
+        return !api::is_same_value(api::value_at(after.fields(), field.first), field.second);
       });
     }
     const Version before(change.before);
     const std::size_t blamed = std::erase_if(open_, [&](const auto& field) {
-      if (is_same_value(value_at(before.fields(), field.first), field.second)) return false;
+      if (api::is_same_value(api::value_at(before.fields(), field.first), field.second)) return false;
       fields_[field.first].set("revision", change.revision);
       return true;
     });
@@ -48,7 +48,7 @@ class Blame {
 
  private:
   const Version current_;
-  Fields open_;  // the fields whose change has not been found yet
+  api::Fields open_;  // the fields whose change has not been found yet
   std::map<std::string, json::Value> fields_;
   json::Array changes_;
   store::Revision expected_ = 0;

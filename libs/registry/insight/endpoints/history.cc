@@ -17,7 +17,7 @@ json::Value describe_version(const archive::Change& change) {
   }
   if (change.type() != archive::ChangeType::kUpdated) return item;
   const Version before(change.before), after(change.after);
-  const std::vector<std::string> paths = changed_paths(before.fields(), after.fields());
+  const std::vector<std::string> paths = api::changed_paths(before.fields(), after.fields());
   json::Array fields;
   for (const std::string& path : paths) {
     if (fields.size() == kMostChangedFields) break;

@@ -107,7 +107,7 @@ json::Value timeline_change(const archive::Change& change, const Kind& kind) {
   if (change.type() != archive::ChangeType::kUpdated) return item;
   if (decode_author(change.author).subresource == "status") return {};
   const Version before(change.before), after(change.after);
-  std::vector<std::string> paths = changed_paths(before.fields(), after.fields());
+  std::vector<std::string> paths = api::changed_paths(before.fields(), after.fields());
   std::erase_if(paths, [](const std::string& path) {
     return path.starts_with("status") || path == "metadata.generation" ||
            path == "metadata.deletionGracePeriodSeconds";

@@ -59,7 +59,7 @@ class Undoing {
     }
     const Version now(archive::with_value(*current_, json::write(now_)));
     const Version then(archive::with_value(*current_, json::write(wanted_)));
-    const std::vector<std::string> paths = changed_paths(now.fields(), then.fields());
+    const std::vector<std::string> paths = api::changed_paths(now.fields(), then.fields());
     json::Array fields, steps;
     for (const std::string& path : paths) {
       if (fields.size() == kMostUndoneFields) break;

@@ -15,7 +15,7 @@ json::Array hidden_changes(const store::EntryPtr& then, const store::EntryPtr& n
   json::Array paths;
   if (then == nullptr || now == nullptr || without_secret_values(now) == now) return paths;
   const Version before(then), after(now);
-  for (const std::string& path : changed_paths(before.fields(), after.fields())) {
+  for (const std::string& path : api::changed_paths(before.fields(), after.fields())) {
     if ((before.is_hidden(path) || after.is_hidden(path)) && paths.size() < kMostPaths)
       paths.emplace_back(path);
   }

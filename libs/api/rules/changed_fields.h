@@ -7,7 +7,7 @@
 
 #include "libs/common/json/json.h"
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 
 // The values that have no parts, by their paths: `spec.containers[name=web].image`. The items of a list are
 // named by a member such as `name` if that is unique, and otherwise by their position. A list of plain values
@@ -25,4 +25,4 @@ bool is_same_value(const json::Value* a, const json::Value* b);
 // nothing.
 std::vector<std::string> changed_paths(const Fields& before, const Fields& after);
 
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api

@@ -1,10 +1,10 @@
-#include "libs/registry/insight/field_changes.h"
+#include "libs/api/rules/changed_fields.h"
 
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/strings.h"
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 namespace {
 
 TEST_CASE("Changed fields are named by their paths") {
@@ -42,4 +42,4 @@ TEST_CASE("Long names and many fields are bounded, and hide no change") {
 }
 
 }  // namespace
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api

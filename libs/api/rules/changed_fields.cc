@@ -1,4 +1,4 @@
-#include "libs/registry/insight/field_changes.h"
+#include "libs/api/rules/changed_fields.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 
-namespace coxswain::registry::insight {
+namespace coxswain::api {
 namespace {
 
 constexpr std::size_t kMostFields = 20'000, kMostPathBytes = 400;
@@ -15,13 +15,13 @@ constexpr std::size_t kMostFields = 20'000, kMostPathBytes = 400;
 bool add_fields(const json::Value& value, const std::string& path, int levels, Fields& fields) {
   if (levels > 0 && value.is_object() && (!value.as_object().empty() || path.empty())) {
     return std::ranges::all_of(value.as_object(), [&](const json::Member& member) {
-      return add_fields(member.second, longer_path(path, api::step_to_member(member.first, path.empty())),
+      return add_fields(member.second, longer_path(path, step_to_member(member.first, path.empty())),
                         levels - 1, fields);
     });
   }
   if (levels > 0 && value.is_array() && !value.as_array().empty() && value.as_array().size() <= kMostFields &&
       std::ranges::all_of(value.as_array(), &json::Value::is_object)) {
-    const std::vector<std::string> steps = api::steps_to_items(value.as_array());
+    const std::vector<std::string> steps = steps_to_items(value.as_array());
     for (std::size_t i = 0; i < steps.size(); ++i) {
       if (!add_fields(value.as_array()[i], longer_path(path, steps[i]), levels - 1, fields)) return false;
     }
@@ -87,4 +87,4 @@ std::vector<std::string> changed_paths(const Fields& before, const Fields& after
   return paths;
 }
 
-}  // namespace coxswain::registry::insight
+}  // namespace coxswain::api
