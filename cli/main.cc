@@ -54,12 +54,25 @@ int run_command(const Command& command, const flags::Parsed& parsed, const Globa
   return 1;
 }
 
+// The file may name a command by its short name, as in `create cm`. `kuberc` takes no defaults, so that it
+// can always repair them.
+std::vector<flags::Preset> defaults_of_command(const Preferences& preferences, const Command& program,
+                                               const flags::Parsed& parsed) {
+  std::vector<std::string> names;
+  const Command& command = chosen_command(program, parsed, names);
+  if (names.empty() || names[0] == "kuberc") return {};
+  std::vector<flags::Preset> out = default_flags(preferences, join(names, " "));
+  names.back() = command.alias;
+  if (!command.alias.empty()) out.append_range(default_flags(preferences, join(names, " ")));
+  return out;
+}
+
 int run_program(std::vector<std::string> words) {
   Command program = program_with(commands_among(words));
   if (const int code = become_plugin(program, words); code != 0) return code;
   GlobalOptions global;
   const Result<Preferences> loaded = load_preferences(words);
-  Preferences preferences = loaded.value_or({});
+  Preferences preferences = loaded.value_or({.plugins = {"DenyAll"}});
   restrict_credential_plugins(preferences.plugins);
   if (ui::take_mark_of_child()) preferences = {};
   flags::Syntax syntax = program_syntax(program, global, words);
@@ -69,9 +82,7 @@ int run_program(std::vector<std::string> words) {
     syntax = program_syntax(program, global, words);
   }
   const flags::Parsed parsed = parse(syntax, words, [&](const flags::Parsed& command) {
-    std::vector<std::string> names;
-    chosen_command(program, command, names);
-    return alias != nullptr ? alias->options : default_flags(preferences, join(names, " "));
+    return alias != nullptr ? alias->options : defaults_of_command(preferences, program, command);
   });
   std::vector<std::string> names;
   const Command& command = chosen_command(program, parsed, names);
@@ -80,7 +91,8 @@ int run_program(std::vector<std::string> words) {
   using Outcome = flags::Parsed::Outcome;
   // A mistake in the kuberc file must not stop local commands, such as those that start this machine's
   // daemons.
-  if (!loaded.ok() && (command.connects || parsed.outcome == Outcome::kUnknownWord))
+  if (!loaded.ok() &&
+      ((command.connects && parsed.outcome == Outcome::kRun) || parsed.outcome == Outcome::kUnknownWord))
     return fail(loaded.error());
   if (parsed.outcome == Outcome::kRun) return run_command(command, parsed, global);
   const int wrong_use = command.name == "diff" ? 2 : 1;  // for diff, 1 means that there are differences

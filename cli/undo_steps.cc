@@ -253,15 +253,18 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
   if (!shown->is_object())
     return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
   const bool asks = !options.yes && can_ask_user();
-  options.output.empty() ? print_undo_plan(*shown, options.dry_run || asks) : put(pretty_json(*shown) + "\n");
+  const bool has_conflicts = !json::list_at(*shown, "conflicts").empty();
+  const bool refuses =
+      !options.partial && (has_conflicts || shown->get_bool("cut") || !json::list_at(*shown, "gaps").empty());
+  options.output.empty() ? print_undo_plan(*shown, options.dry_run || asks || refuses)
+                         : put(pretty_json(*shown) + "\n");
   if (options.dry_run) return 0;
   const json::Array& steps = json::list_at(*shown, "steps");
-  const bool has_conflicts = !json::list_at(*shown, "conflicts").empty();
   if (steps.empty()) {
     complain("Nothing was changed.\n");
     return has_conflicts || !json::list_at(*shown, "notes").empty() ? 1 : 0;
   }
-  if (!options.partial && (has_conflicts || shown->get_bool("cut") || !json::list_at(*shown, "gaps").empty()))
+  if (refuses)
     return fail(own_error(
         "nothing was changed, because the plan is not complete. Add --partial to carry it out anyway"));
   if (asks && !user_says_yes("Continue?")) {

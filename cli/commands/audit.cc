@@ -106,9 +106,12 @@ int run_audit(const GlobalOptions& global, const AuditOptions& options) {
   else
     print_audit_events(events);
   const bool is_complete = report_searched_servers(*list);
-  if (const std::string since = list->get_string("completeSince"); !since.empty())
+  const std::string since = list->get_string("completeSince");
+  // A full page of newer events does not reach back to the gap.
+  if (!since.empty() &&
+      (std::ssize(events) < options.limit || events.front().get_string("stageTimestamp") < since))
     complain("Events before " + since +
-             " may be missing, because a log file was full. A user who floods the log loses events first.\n");
+             " may be missing, because a log file was full. Those of very active users are removed first.\n");
   if (std::ssize(events) == options.limit)
     complain("For older events, add --until " + events.front().get_string("stageTimestamp") +
              ", or raise --limit.\n");

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 
 #include "cli/command.h"
@@ -39,6 +40,7 @@ int become_cluster_script(const std::string& command, const std::vector<std::str
   std::vector<const char*> line{kScript, command.c_str()};
   for (const std::string& word : words) line.push_back(word.c_str());
   line.push_back(nullptr);
+  ::setenv("KUBERC", "off", 1);  // the user's default flags must not change the commands of the script
   ::execv(kScript, const_cast<char* const*>(line.data()));
   if (errno != ENOENT)
     return fail(

@@ -62,7 +62,7 @@ int run_delete(const GlobalOptions& global, DeleteCommandOptions& options) {
   }
   const std::string propagation = body->get_string("propagationPolicy");
   if (options.preview) return preview_deletion(*selected, selected->items, propagation) | selected->code;
-  if (!options.yes && !options.interactive && change->dry_run() == DryRun::kNone &&
+  if (!options.yes && change->dry_run() == DryRun::kNone &&
       !user_accepts_cascade(*selected, selected->items, propagation)) {
     complain("Nothing was deleted.\n");
     return 1;
@@ -75,7 +75,7 @@ int run_delete(const GlobalOptions& global, DeleteCommandOptions& options) {
   if (selected->ns_is_given && !global.all_namespaces &&
       std::ranges::any_of(selected->items, [](const Item& item) { return !item.kind->namespaced; }))
     complain("Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n");
-  if (options.interactive && !user_confirms_deletion(selected->items)) {
+  if (options.interactive && !options.yes && !user_confirms_deletion(selected->items)) {
     say("deletion is cancelled\n");
     return selected->code;
   }

@@ -43,6 +43,8 @@ Result<void> view_kuberc(const GlobalOptions& global, const KubercOptions& o) {
 Result<void> set_command_preference(const KubercOptions& o, std::vector<CommandPreference>& entries) {
   const bool is_alias = o.section == "aliases";
   CommandPreference entry = o.entry;
+  if (!o.policy.empty() || !o.allowed.empty())
+    return wrong_kuberc_flags("--policy and --allowlist-entry are only valid for --section=credentialplugin");
   if (entry.command.empty()) return wrong_kuberc_flags("--command is required when --section=" + o.section);
   if (is_alias && entry.alias.empty()) return wrong_kuberc_flags("--name is required when --section=aliases");
   if (!is_alias && entry != CommandPreference{.command = entry.command})
@@ -72,6 +74,8 @@ Result<void> set_command_preference(const KubercOptions& o, std::vector<CommandP
 Result<void> set_plugin_preference(const KubercOptions& o, PluginPolicy& policy) {
   constexpr std::string_view kField = "command=";
   if (o.policy.empty()) return wrong_kuberc_flags("--policy is required when --section=credentialplugin");
+  if (o.entry != CommandPreference() || !o.options.empty())
+    return wrong_kuberc_flags("--section=credentialplugin takes only --policy and --allowlist-entry");
   policy = {o.policy};
   for (const std::string& entries : o.allowed) {
     for (const std::string& entry : split(entries, ',')) {
@@ -86,6 +90,9 @@ Result<void> set_plugin_preference(const KubercOptions& o, PluginPolicy& policy)
 Result<void> set_in_kuberc(const GlobalOptions& global, const KubercOptions& o) {
   COX_ASSIGN_OR_RETURN(const std::string path, kuberc_path(global, o));
   COX_ASSIGN_OR_RETURN(Preferences preferences, read_kuberc(path, false));
+  if (!preferences.unknown_fields.empty())
+    return wrong_kuberc_flags("this command would drop the unknown field \"" + preferences.unknown_fields[0] +
+                              "\": change " + path + " in an editor");
   COX_RETURN_IF_ERROR(
       o.section == "credentialplugin"
           ? set_plugin_preference(o, preferences.plugins)

@@ -1,6 +1,7 @@
 #include <map>
 
 #include "cli/command.h"
+#include "cli/errors.h"
 #include "cli/insight.h"
 #include "cli/json_text.h"
 #include "cli/printer.h"
@@ -23,6 +24,7 @@ api::ApiResult<json::Value> ask_for_verbs(const Session& session, const WhoCanOp
   json::Array grants;
   bool is_cut = false;
   for (const std::string& verb : split(options.verb, ',')) {
+    if (verb.empty()) return own_error("name the verbs like this: get,list,watch");
     complain(warning_about_verb(verb, options.kind.starts_with('/')));
     const InsightQuery query{
         {"verb", verb}, {"kind", options.kind}, {"name", options.name}, {"namespace", ns}};

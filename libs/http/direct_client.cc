@@ -17,8 +17,8 @@
 namespace coxswain::http {
 namespace {
 
-// Whether request_text() writes what libcurl would send. libcurl leaves out fragments and empty headers, and
-// lets a caller replace the headers that frame the body.
+// Whether the request needs none of libcurl's special rules. libcurl leaves out fragments and empty headers,
+// and lets a caller replace the headers that frame the body.
 bool is_ordinary(const ClientRequest& request) {
   const auto is_special = [](const Header& header) {
     return header.second.empty() || iequals(header.first, "Content-Length") ||

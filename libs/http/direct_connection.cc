@@ -135,7 +135,9 @@ Owned<SSL, SSL_free> make_session(const ClientOptions& server, const Address& ad
   };
   X509_VERIFY_PARAM* const rules = SSL_CTX_get0_param(context);
   SSL_CTX_set_post_handshake_auth(context, 1);
-  SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);  // the framing of HTTP shows a cut answer
+  // Many servers close without a TLS alert. The length or the chunks of an answer show if it was cut; an
+  // answer without either counts as complete.
+  SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
   const bool is_ready = take_certificates(server.ca_pem, trust) && use_credentials(context, server) &&
                         X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_PARTIAL_CHAIN) == 1 &&
                         X509_VERIFY_PARAM_set1_ip_asc(rules, address.ip.c_str()) == 1 &&

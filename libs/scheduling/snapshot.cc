@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <numeric>
+#include <unordered_map>
 
 #include "libs/common/base/clock.h"
 
@@ -152,7 +153,7 @@ void Snapshot::place_each(Shape& shape) {
 
 // On each node, the first of the pods stands for all of them.
 void Snapshot::place_sum(const std::vector<const Shape*>& shapes) {
-  std::vector<std::shared_ptr<PodInfo>> sums(node_names_.size());
+  std::unordered_map<std::size_t, std::shared_ptr<PodInfo>> sums;  // by node; there may be few
   for (const Shape* shape : shapes) {
     for (const Shape::Pod& pod : shape->summed) {
       std::shared_ptr<PodInfo>& sum = sums[pod.node];
@@ -167,8 +168,7 @@ void Snapshot::place_sum(const std::vector<const Shape*>& shapes) {
       sum->requests.add(shape->like.requests);
     }
   }
-  for (std::shared_ptr<PodInfo>& sum : sums) {
-    if (sum == nullptr) continue;
+  for (auto& [node, sum] : sums) {
     sums_.push_back(sum->key());
     cluster_.set_pod(std::move(sum));
   }

@@ -103,10 +103,12 @@ namespace {
 void advise_rollback(Finding& finding, const Value& deployment, const Value& working) {
   constexpr std::size_t kMostChanges = 5;
   const std::string revision = std::to_string(revision_of(working));
-  const api::Fields before = api::fields_of(at(working, "spec.template.spec"));
-  const api::Fields now = api::fields_of(at(deployment, "spec.template.spec"));
+  const api::Fields before = api::fields_of(at(working, "spec.template"));
+  const api::Fields now = api::fields_of(at(deployment, "spec.template"));
   const auto shown = [](const Value* value) { return value == nullptr ? "nothing" : json::write(*value); };
-  const Strings paths = api::changed_paths(before, now);
+  Strings paths = api::changed_paths(before, now);
+  // Only the template of a ReplicaSet has this label.
+  std::erase_if(paths, [](const std::string& path) { return has(path, "pod-template-hash"); });
   for (std::size_t i = 0; i < std::min(paths.size(), kMostChanges); ++i) {
     finding.because("Since revision " + revision + ", " + paths[i] + " has changed from " +
                     shown(api::value_at(before, paths[i])) + " to " + shown(api::value_at(now, paths[i])) +

@@ -205,6 +205,10 @@ def test_kuberc_gives_aliases_and_default_flags(s):
     equal(coxctl(s, "get", "cm", "m", "-ndefault", "-oname"), "configmap/m\n", "the output with both flags")
     has(coxctl(s, "delete", "cm", "m", stdin="n\n"), "cancel")
     coxctl(s, "delete", "cm", "m", "--preview")
+    has(coxctl(s, "delete", "cm", "m", "--yes", "--dry-run=server"), "deleted")
+    coxctl(s, "kuberc", "set", "--section", "defaults", "--command", "create cm", "--option", "dry-run=client")
+    has(coxctl(s, "create", "configmap", "x"), "dry run")
+    has(coxctl(s, "kuberc", "set", "--section", "defaults", "--command", "top", "--policy", "DenyAll", code=1), "only valid")
     has(coxctl(s, "get", "cm", "m", KUBERC="off"), "NAME")
     has(coxctl(s, "get", "cm", "m", COXCTL_UI_CHILD=1), "NAME")
     has(coxctl(s, "get", "ns", "--kuberc", "/missing", code=1), "/missing", "KUBERC=off")
@@ -225,6 +229,9 @@ def test_kuberc_restricts_credential_plugins(s):
     has(coxctl(s, "get", "ns", code=1), "KUBERC=off")
     equal(len(runs(s)), 2, "runs of the plugin")
     coxctl(s, "completion", "bash")
+    coxctl(s, "get", "--help")
+    (s.home / ".kube/kuberc").write_text("{apiVersion: kubectl.config.k8s.io/v1beta1, kind: Preference, colours: 1}")
+    has(coxctl(s, "kuberc", "set", "--section", "credentialplugin", "--policy", "DenyAll", code=1), "would drop")
 
 
 def test_credentials_are_renewed_during_a_command(s):

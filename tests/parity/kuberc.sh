@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Aliases and default flags. This needs kubectl 1.36.
-"$KUBECTL" kuberc set --help 2>/dev/null | grep -q command=cloud || exit 0
+"$KUBECTL" kuberc set --help 2>/dev/null | grep -q command=cloud || { echo NEEDS A NEWER KUBECTL && exit; }
 k kuberc set --section aliases --name maps --command get --prependarg configmaps --option output=name
 k kuberc view
 k kuberc set --section aliases --name make --command 'create configmap' --appendarg --from-literal=a=b --option dry-run=client

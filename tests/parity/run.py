@@ -71,7 +71,7 @@ def main():
     scripts = [HERE / f"{name}.sh" for name in sys.argv[2:]] or sorted(HERE.glob("*.sh"))
     clients = [pathlib.Path(os.environ["COXSWAIN_KUBECTL"]).resolve(), programs / "coxctl"]
     servers = [Server(programs / "api-server") for _ in clients]
-    failed = 0
+    failed = skipped = 0
     try:
         for server in servers:
             server.start()
@@ -79,6 +79,10 @@ def main():
             for script in scripts:
                 began = time.monotonic()
                 (wanted, _), (got, errors) = pool.map(transcript, servers, clients, [script] * 2)
+                if wanted == ["NEEDS A NEWER KUBECTL"]:
+                    skipped += 1
+                    print(f"  skip  {script.stem}: it needs a newer kubectl", flush=True)
+                    continue
                 commands = sum(line.startswith("$ k ") for line in wanted)
                 passed = wanted == got and commands > 0
                 failed += not passed
@@ -89,7 +93,7 @@ def main():
     finally:
         for server in servers:
             server.remove()
-    print(f"{len(scripts) - failed} passed, {failed} failed")
+    print(f"{len(scripts) - failed - skipped} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 
 

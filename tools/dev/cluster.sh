@@ -13,7 +13,7 @@ daemons() { api_servers; printf '%s\n' "${OTHER_DAEMONS[@]}"; }
 daemon_program() { case "$1" in api-server-*) printf api-server ;; *) printf '%s' "$1" ;; esac; }
 
 admin_conf() { printf '%s/kubeconfig/admin.conf' "$COXSWAIN_HOME"; }
-coxctl() { KUBECONFIG=$(admin_conf) "$BUILD_DIR/bin/coxctl" "$@"; }
+coxctl() { KUBERC=off KUBECONFIG=$(admin_conf) "$BUILD_DIR/bin/coxctl" "$@"; }
 
 # ca_file NAME: prints the path of this file in pki. A cluster with one CA has ca.crt or ca.key instead.
 ca_file() { if [ -e "$COXSWAIN_HOME/pki/$1" ]; then say "$COXSWAIN_HOME/pki/$1"; else say "$COXSWAIN_HOME/pki/ca.${1##*.}"; fi; }

@@ -84,18 +84,19 @@ std::vector<const Candidate*> not_spared(const Shortage& shortage, const std::ve
   return out;
 }
 
-// A pod cannot request processes, so the average of all pods counts as its request. Otherwise pods with a
-// high priority could take all PIDs, and get all small pods evicted first.
-std::int64_t implied_request(const Shortage& shortage, const std::vector<Candidate>& pods) {
-  if (shortage.what != Shortage::Of::kProcesses) return 0;
-  std::int64_t sum = 0;
-  for (const Candidate& c : pods) sum += c.use ? used_by(shortage, c) : 0;
-  return sum / std::ssize(pods);
+// A pod cannot request processes, so only its priority would count. A tenant with a high priority could then
+// take all PIDs, and get the small pods of all others evicted first.
+void keep_largest_namespace(const Shortage& shortage, std::vector<const Candidate*>& pods) {
+  std::map<std::string_view, __int128> sums;
+  for (const Candidate* c : pods) sums[c->pod->metadata.namespace_] += used_by(shortage, *c);
+  const std::string_view largest =
+      std::ranges::max_element(sums, {}, [](const auto& sum) { return sum.second; })->first;
+  std::erase_if(pods, [&](const Candidate* c) { return c->pod->metadata.namespace_ != largest; });
 }
 
 // The pod with the lowest rank is evicted first.
-auto eviction_rank(const Shortage& shortage, const Candidate& candidate, std::int64_t implied) {
-  const std::int64_t above = used_by(shortage, candidate) - requested_by(shortage, *candidate.pod) - implied;
+auto eviction_rank(const Shortage& shortage, const Candidate& candidate) {
+  const std::int64_t above = used_by(shortage, candidate) - requested_by(shortage, *candidate.pod);
   return std::tuple(candidate.use.has_value(), above <= 0, candidate.pod->spec.priority.value_or(0), -above);
 }
 
@@ -165,14 +166,14 @@ std::string resource_name(const Shortage& shortage) {
 }
 
 std::vector<Eviction> relieve(const Shortage& shortage, const std::vector<Candidate>& pods) {
-  const std::vector<const Candidate*> large = not_spared(shortage, pods);
+  std::vector<const Candidate*> large = not_spared(shortage, pods);
   std::vector<Eviction> out;
   for (const Candidate* c : large)
     if (c->over) out.push_back(eviction_of(shortage, *c));
   if (!out.empty() || large.empty()) return out;
-  const std::int64_t implied = implied_request(shortage, pods);
-  const auto first = std::ranges::min_element(
-      large, {}, [&](const Candidate* c) { return eviction_rank(shortage, *c, implied); });
+  if (shortage.what == Shortage::Of::kProcesses) keep_largest_namespace(shortage, large);
+  const auto first =
+      std::ranges::min_element(large, {}, [&](const Candidate* c) { return eviction_rank(shortage, *c); });
   return {eviction_of(shortage, **first)};
 }
 

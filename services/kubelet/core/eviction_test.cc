@@ -172,8 +172,13 @@ TEST_CASE("the pod with the most processes is evicted when the node is short of 
   CHECK(chosen[0].why.message ==
         "The node was low on resource: pids. Threshold quantity: 14000, available: 3. ");
   // With small pods, a tenant uses up the room for spared pods. Its priority must not save its large ones.
-  const auto past_decoys =
-      relieve_among(shortage, {{"decoy", 3'400, 0, 1'000}, {"honest", 3'450}, {"large", 16'000, 0, 1'000}});
+  const auto past_decoys = relieve_among(shortage, {{"decoy", 3'400, 0, 1'000},
+                                                    {"idle", 1},
+                                                    {"idle", 1},
+                                                    {"idle", 1},
+                                                    {"idle", 1},
+                                                    {.name = "honest", .used_mib = 3'450, .ns = "shop"},
+                                                    {"large", 16'000, 0, 1'000}});
   CHECK(past_decoys.at(0).pod_uid == "large");
   CHECK(relieve_among(shortage, {{.name = "a", .used_mib = 17'000, .priority = 2'000'000'000, .ns = "shop"}})
             .size() == 1);
