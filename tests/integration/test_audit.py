@@ -130,7 +130,8 @@ def test_a_flood_displaces_no_event_of_another_user(s):
           [["kubernetes-admin", "create"], ["kubernetes-admin", "get"], ["mallory", "delete"]], "the history")
     since = s.call("GET", "/audit/v1/events").json()["completeSince"]
     equal(since, json.loads((s.data / "audit/bulk.log.1").read_text().split("\n")[0])["stageTimestamp"], "the end of the gap")
-    said = subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), "audit", "--kubeconfig", s.data / "kubeconfig/admin.conf"], capture_output=True, text=True)
+    said = subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), "audit", "secret/evidence", "--kubeconfig", s.data / "kubeconfig/admin.conf"],
+                          capture_output=True, text=True)
     check(f"Events before {since} may be missing" in said.stderr, said.stderr)
 
 
