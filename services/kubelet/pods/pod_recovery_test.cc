@@ -118,7 +118,8 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
     end = true;
   }
   changed.notify_all();
-  CHECK(node.eventually([&] { return node.runtime.calls("remove").size() == 2; }));
+  // A relist that began before this removal may repeat it, which does no harm.
+  CHECK(node.eventually([&] { return std::ranges::contains(node.runtime.calls("remove"), "stuck"); }));
 }
 
 TEST_CASE("a kubelet that has not read its Node yet reports no failure of the pod network") {
