@@ -98,9 +98,12 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
   std::mutex mutex;
   std::condition_variable changed;
   bool end = false;
+  int stuck_removals = 0;
   node.runtime.before_remove = [&](const std::string& name) {
     std::unique_lock lock(mutex);
-    if (name == "stuck") changed.wait(lock, [&] { return end; });
+    if (name != "stuck") return;
+    ++stuck_removals;
+    changed.wait(lock, [&] { return end; });
   };
   for (const char* name : {"stuck", "other"}) {
     ContainerSpec spec;
@@ -112,9 +115,10 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
   node.run(pod_from(simple()));  // returns when the kubelet has started
   CHECK(node.eventually([&] { return node.running("c") == 1; }));
   CHECK(node.eventually([&] { return node.runtime.calls("remove") == std::vector<std::string>{"other"}; }));
-  node.settle();  // later relists do not start a second removal
+  node.settle();
   {
     const std::lock_guard lock(mutex);
+    CHECK(stuck_removals == 1);  // later relists do not start a second removal
     end = true;
   }
   changed.notify_all();
