@@ -90,9 +90,22 @@ void name_empty_issuer(X509* certificate) {
     X509_NAME_add_entry_by_NID(issuer, NID_commonName, MBSTRING_ASC, kName, -1, -1, 0);
 }
 
+// Sets the flag of offer_http2(). A server names its protocol before it shows its certificate.
+void note_protocol(X509_STORE_CTX* store) {
+  const auto* connection =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  auto* is_http2 = static_cast<bool*>(SSL_CTX_get_app_data(SSL_get_SSL_CTX(connection)));
+  if (is_http2 == nullptr) return;
+  const unsigned char* name = nullptr;
+  unsigned size = 0;
+  SSL_get0_alpn_selected(connection, &name, &size);
+  *is_http2 = std::string_view(reinterpret_cast<const char*>(name), size) == "h2";
+}
+
 // Runs OpenSSL's checks of the server's certificate, then checks the subject. Returns 1 if it is trusted.
 // libcurl checks the host name afterwards.
 int verify_server(X509_STORE_CTX* store, void* user) {
+  note_protocol(store);
   X509_STORE_CTX_set_verify_cb(store, accept_subject_of_ca);
   if (X509_verify_cert(store) != 1) return 0;
   X509* certificate = X509_STORE_CTX_get0_cert(store);
@@ -126,7 +139,11 @@ CURLcode on_http1_context(CURL* handle, void* context, void* user) {
   return offer("\x08http/1.1", handle, context, user);
 }
 
+// libcurl makes a context for each connection.
 CURLcode on_http2_context(CURL* handle, void* context, void* user) {
+  char* is_chosen = nullptr;
+  curl_easy_getinfo(handle, CURLINFO_PRIVATE, &is_chosen);
+  if (SSL_CTX_set_app_data(static_cast<SSL_CTX*>(context), is_chosen) != 1) return CURLE_OUT_OF_MEMORY;
   return offer("\x02h2\x08http/1.1", handle, context, user);
 }
 
@@ -175,6 +192,10 @@ void set_proxy(const std::string& base_url, const std::string& proxy_url) {
 
 bool has_proxy(const std::string& base_url) { return !proxy_of(base_url).empty(); }
 
+Error no_memory_for_connection() {
+  return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
+}
+
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
                      [](char c) { return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f; });
@@ -213,7 +234,10 @@ CurlServer::CurlServer(ClientOptions server_options) : options(std::move(server_
 
 CurlServer::~CurlServer() { curl_slist_free_all(connect_to_); }
 
-void offer_http2(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http2_context); }
+void offer_http2(CURL* handle, bool& is_chosen) {
+  curl_easy_setopt(handle, CURLOPT_PRIVATE, &is_chosen);
+  curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http2_context);
+}
 
 void offer_http1(CURL* handle) { curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_http1_context); }
 

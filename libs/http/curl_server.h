@@ -37,8 +37,8 @@ constexpr std::size_t kMaxErrorBody = 1024 * 1024;  // see Client::stream()
 constexpr int kKeepAliveIdleSeconds = 30, kKeepAliveIntervalSeconds = 10;
 
 // Offers HTTP/2 in the TLS handshake without telling libcurl, for a caller that speaks it itself. Call it
-// after configure().
-void offer_http2(CURL* handle);
+// after configure(). The handshake sets `is_chosen`, which must live as long as the handle.
+void offer_http2(CURL* handle, bool& is_chosen);
 // Does the same for HTTP/1.1.
 void offer_http1(CURL* handle);
 // Makes the TLS handshake ask for the server's CA (shown_ca.h). Call it after configure().
@@ -46,6 +46,8 @@ void offer_to_take_ca(CURL* handle);
 
 // Makes the handle abort its transfer soon after `stop` is requested. `stop` must outlive the transfer.
 void end_when_stopped(CURL* handle, std::stop_token& stop);
+
+Error no_memory_for_connection();
 
 // Whether `text` has a character that HTTP does not allow in the value of a header.
 bool has_control_character(std::string_view text);

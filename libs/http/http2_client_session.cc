@@ -53,9 +53,21 @@ struct Http2ClientSession::Callbacks : http2::CallbacksOf<Http2ClientSession> {
   static int on_closed(nghttp2_session*, StreamId stream, std::uint32_t, void* owner) {
     return run(owner, [&](Http2ClientSession& self) {
       if (stream % 2 == 0) return;  // a push, which the server may send until it has read our settings
-      --self.streams_;
+      self.unsent_bodies_.erase(stream);
       self.events_.push_back({Event::Type::kClosed, stream});
     });
+  }
+
+  static ssize_t read_body(nghttp2_session*, StreamId stream, std::uint8_t* to, std::size_t most,
+                           std::uint32_t* flags, nghttp2_data_source*, void* owner) {
+    auto& bodies = static_cast<Http2ClientSession*>(owner)->unsent_bodies_;
+    const auto found = bodies.find(stream);
+    if (found == bodies.end()) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;  // it was cancelled
+    std::string_view& body = found->second;
+    const std::size_t size = body.copy(reinterpret_cast<char*>(to), most);
+    body.remove_prefix(size);
+    if (body.empty()) *flags |= NGHTTP2_DATA_FLAG_EOF;
+    return static_cast<ssize_t>(size);
   }
 
   // Returns null if there is no memory.
@@ -92,24 +104,26 @@ void Http2ClientSession::check(long result) {
   if (result < 0 && nghttp2_is_fatal(static_cast<int>(result)) != 0) is_broken_ = true;
 }
 
-std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Headers& fields) {
+std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Headers& fields,
+                                                                     std::string_view body) {
   // Refuses a request above the server's stream limit. nghttp2 would queue it until another stream ends, and
   // a watch lasts for minutes.
-  if (is_going_away() ||
-      streams_ >= nghttp2_session_get_remote_settings(session_, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS))
-    return std::nullopt;
+  if (unsent_bodies_.size() >= most_streams()) return std::nullopt;
   std::vector<nghttp2_nv> block;
+  block.reserve(fields.size());
   for (const auto& [name, value] : fields) block.push_back(http2::field_of(name, value));
-  const StreamId stream =
-      nghttp2_submit_request(session_, nullptr, block.data(), block.size(), nullptr, nullptr);
+  const nghttp2_data_provider provider{.source = {}, .read_callback = Callbacks::read_body};
+  const StreamId stream = nghttp2_submit_request(session_, nullptr, block.data(), block.size(),
+                                                 body.empty() ? nullptr : &provider, nullptr);
   check(stream);
   if (stream < 0) return std::nullopt;
-  ++streams_;
+  unsent_bodies_.emplace(stream, body);
   return stream;
 }
 
 void Http2ClientSession::cancel(StreamId stream) {
-  if (!is_broken_) check(nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, stream, NGHTTP2_CANCEL));
+  if (unsent_bodies_.erase(stream) != 0 && !is_broken_)
+    check(nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, stream, NGHTTP2_CANCEL));
 }
 
 void Http2ClientSession::ping() {
@@ -123,8 +137,9 @@ void Http2ClientSession::feed(std::string_view bytes) {
 }
 
 std::string Http2ClientSession::take_output() {
+  constexpr std::size_t kEnoughBytes = 64 << 10;  // large bodies are not copied as a whole
   std::string out;
-  while (!is_broken_) {
+  while (!is_broken_ && out.size() < kEnoughBytes) {
     const std::uint8_t* frame = nullptr;
     const ssize_t size = nghttp2_session_mem_send(session_, &frame);
     check(size);
@@ -139,8 +154,9 @@ std::vector<Http2ClientSession::Event> Http2ClientSession::take_events() {
   return std::exchange(events_, {});
 }
 
-bool Http2ClientSession::is_going_away() const {
-  return is_broken_ || nghttp2_session_check_request_allowed(session_) == 0;
+std::size_t Http2ClientSession::most_streams() const {
+  if (is_broken_ || nghttp2_session_check_request_allowed(session_) == 0) return 0;
+  return nghttp2_session_get_remote_settings(session_, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS);
 }
 
 bool Http2ClientSession::is_over() const { return is_broken_ || nghttp2_session_want_read(session_) == 0; }

@@ -1,10 +1,11 @@
-// The client side of one HTTP/2 connection (RFC 9113), without a socket or a clock. It turns requests without
-// a body into bytes, and bytes into events. nghttp2 validates frames and headers, and does the flow control.
+// The client side of one HTTP/2 connection (RFC 9113), without a socket or a clock. It turns requests
+// into bytes, and bytes into events. nghttp2 validates frames and headers, and does the flow control.
 // Not thread-safe.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,17 +40,18 @@ class Http2ClientSession {
   Http2ClientSession& operator=(const Http2ClientSession&) = delete;
 
   // `fields` begin with the pseudo-headers. Returns nothing if the server accepts no further stream.
-  std::optional<StreamId> open(const Headers& fields);
-  void cancel(StreamId stream);
+  // `body` must stay valid until the stream is closed or cancelled.
+  std::optional<StreamId> open(const Headers& fields, std::string_view body = {});
+  void cancel(StreamId stream);  // does nothing unless the stream is open
   void ping();
 
   void feed(std::string_view bytes);
-  std::string take_output();
+  std::string take_output();  // call it until it returns nothing
   // feed() and take_output() add events.
   std::vector<Event> take_events();
 
   bool has_settings() const { return has_settings_; }  // the server has shown that it speaks HTTP/2
-  bool is_going_away() const;                          // no stream will be accepted any more
+  std::size_t most_streams() const;                    // 0 if no stream will be accepted any more
   bool is_over() const;                                // nothing more will be read
 
  private:
@@ -59,7 +61,7 @@ class Http2ClientSession {
   nghttp2_session* const session_;
   bool is_broken_;  // nghttp2 has reported a fatal error, and may not be called again
   bool has_settings_ = false;
-  std::size_t streams_ = 0;
+  std::map<StreamId, std::string_view> unsent_bodies_;  // of all streams that are not closed or cancelled
   std::size_t header_bytes_ = 0;
   Event head_;  // the header block that is being received
   std::vector<Event> events_;

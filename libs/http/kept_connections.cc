@@ -10,19 +10,21 @@
 #include "libs/common/log/contain.h"
 #include "libs/http/answer_reader.h"
 #include "libs/http/curl_server.h"
+#include "libs/http/http2_connection.h"
 #include "libs/http/tunnel.h"
 
 namespace coxswain::http {
 namespace {
 
 constexpr int kReadsPerTurn = 16;
-constexpr std::int64_t kNever = INT64_MAX;
+constexpr std::int64_t kNever = Http2Connection::kNever;
 
-struct Call {
-  std::string text;  // the whole request
-  Client::OnData on_data;
-  AsyncClient::OnDone on_done;
-  std::size_t max_error_bytes = 0;
+struct Call : Http2Connection::Call {
+  explicit Call(Http2Connection::Call call)
+      : Http2Connection::Call(std::move(call)), reader(request.method) {}
+  bool is_sent() const { return !text.empty() && sent_bytes == text.size(); }
+
+  std::string text;  // the whole request in HTTP/1.1, once it is being sent; it has taken over the body
   AnswerReader reader;
   std::size_t sent_bytes = 0;
   bool is_abandoned = false;  // the caller does not want the rest of the answer
@@ -31,6 +33,7 @@ struct Call {
 
 struct Connection {
   ClientOptions server;
+  bool repeats_call = false;  // it was opened for the second attempt of its call
   std::unique_ptr<Tunnel> tunnel;
   bool is_open = false;  // the handshake is over
   bool waits_to_write = false;
@@ -38,10 +41,6 @@ struct Connection {
   std::optional<Call> call;   // empty while the connection is idle
   std::int64_t until_ms = 0;  // when its call or its idle time is over
 };
-
-Error out_of_resources() {
-  return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
-}
 
 Error faulty_answer(const Connection& connection, const Error& error) {
   return make_error(error.code, "the answer of " + connection.server.base_url + " " + error.message);
@@ -56,7 +55,7 @@ Result<bool> take_answer(Call& call, std::string_view bytes) {
   const bool streams = response.status / 100 == 2;
   std::string data;
   COX_ASSIGN_OR_RETURN(const bool is_complete, call.reader.take_body(bytes, streams ? data : response.body));
-  if (response.body.size() > call.max_error_bytes)
+  if (response.body.size() > std::min(call.request.max_body_bytes, kMaxErrorBody))
     return make_error(ErrorCode::kResourceExhausted, "is too large");
   if (data.empty() || call.on_data(data)) return is_complete;
   call.is_abandoned = true;
@@ -69,17 +68,16 @@ class KeptConnections::Impl {
  public:
   Impl(CallLoop& loop, Limits limits) : loop_(loop), limits_(limits) {}
 
-  void begin(ClientOptions server, Call call, std::int64_t timeout_ms) {
-    const std::int64_t until_ms = system_clock().now_ms() + timeout_ms;
-    check_times_at(until_ms);
+  void begin(ClientOptions server, Protocols offered, Http2Connection::Call call) {
     server.connect_timeout_ms = 0;  // each call has only its own deadline, also when it is repeated
+    if (const auto shared = shared_with_room(server)) return shared->add(std::move(call));
+    check_times_at(call.until_ms);
     const std::optional<Id> kept = take_idle(server);
-    if (!kept) return open(std::move(server), std::move(call), until_ms);
+    if (!kept) return open(std::move(server), offered, Call(std::move(call)), /*repeats=*/false);
     const Id id = *kept;
     Connection& connection = connections_.at(id);
-    call.may_repeat = true;
-    connection.call = std::move(call);
-    connection.until_ms = until_ms;
+    connection.until_ms = call.until_ms;
+    connection.call.emplace(std::move(call)).may_repeat = true;
     // The answer is not read here, because no callback may run inside begin().
     // After an exception, the time-out ends the call.
     contain("request to a server", [&] {
@@ -92,12 +90,52 @@ class KeptConnections::Impl {
   }
 
   void close() {
-    while (!connections_.empty())
-      end(connections_.begin()->first, make_error(ErrorCode::kCancelled, "cancelled"));
+    const Error cancelled = make_error(ErrorCode::kCancelled, "cancelled");
+    for (const Shared& known : std::exchange(shared_, {})) {
+      if (const auto connection = known.connection.lock()) connection->close(cancelled);
+    }
+    while (!connections_.empty()) end(connections_.begin()->first, cancelled);
   }
 
  private:
   using Id = std::uint64_t;
+  struct Shared {
+    std::weak_ptr<Http2Connection> connection;
+    bool takes_calls = true;
+  };
+
+  std::shared_ptr<Http2Connection> shared_with_room(const ClientOptions& server) const {
+    for (const Shared& known : shared_) {
+      if (!known.takes_calls) continue;
+      auto connection = known.connection.lock();
+      if (connection != nullptr && connection->has_room() && connection->server() == server)
+        return connection;
+    }
+    return nullptr;
+  }
+
+  // The calls of a burst each open a connection. All but one of these are closed here. A repeated call keeps
+  // its connection to itself, and closes it afterwards, so that failing calls leave no connections behind.
+  void share(Id id, Connection& opened) {
+    std::shared_ptr<Http2Connection> shared = opened.repeats_call ? nullptr : shared_with_room(opened.server);
+    if (shared == nullptr) {
+      const auto repeat = [this, server = opened.server](Http2Connection::Call call) {
+        check_times_at(call.until_ms);
+        open(server, Protocols::kHttp1AndHttp2, Call(std::move(call)), /*repeats=*/true);
+      };
+      const Http2Connection::Rules kept{
+          .idle_ms = limits_.idle_ms, .repeat = repeat, .repeats_after_loss = true};
+      shared = std::make_shared<Http2Connection>(loop_, opened.server,
+                                                 opened.repeats_call ? Http2Connection::Rules() : kept);
+      std::erase_if(shared_, [](const Shared& known) { return known.connection.expired(); });
+      shared_.push_back({shared, !opened.repeats_call});
+      shared->start(std::move(opened.tunnel));
+    }
+    // If add() throws, the call must still be here to get the error.
+    Call& call = *opened.call;
+    shared->add({std::move(call.request), call.on_data, call.on_done, call.until_ms});
+    remove(id);
+  }
 
   // Returns a task that does nothing if the connection has been closed meanwhile.
   CallLoop::Task step(Id id, void (Impl::*work)(Id, Connection&)) {
@@ -105,7 +143,7 @@ class KeptConnections::Impl {
       const auto found = connections_.find(id);
       if (found == connections_.end()) return;
       if (!contain("answer of a server", [&] { (this->*work)(id, found->second); }))
-        end(id, out_of_resources());
+        end(id, no_memory_for_connection());
     };
   }
 
@@ -127,8 +165,9 @@ class KeptConnections::Impl {
     return std::nullopt;
   }
 
-  void open(ClientOptions server, Call call, std::int64_t until_ms) {
+  void open(ClientOptions server, Protocols offered, Call call, bool repeats) {
     const Id id = ++last_id_;
+    const std::int64_t until_ms = call.until_ms;
     const auto connected = [this, id](const Result<void>& outcome) {
       if (!outcome.ok()) return end(id, outcome.error());
       step(id, &Impl::start)();
@@ -136,19 +175,22 @@ class KeptConnections::Impl {
     std::unique_ptr<Tunnel> tunnel;
     Connection* connection = nullptr;
     const bool has_begun = contain("connection", [&] {
-      tunnel = begin_connection(loop_, server, connected);
+      tunnel = begin_connection(loop_, server, offered, connected);
       if (tunnel != nullptr) connection = &connections_[id];
     });
-    if (!has_begun || connection == nullptr) return fail_later(std::move(call.on_done), out_of_resources());
+    if (!has_begun || connection == nullptr)
+      return fail_later(std::move(call.on_done), no_memory_for_connection());
     *connection = {.server = std::move(server),
+                   .repeats_call = repeats,
                    .tunnel = std::move(tunnel),
                    .call = std::move(call),
                    .until_ms = until_ms};
   }
 
   void start(Id id, Connection& connection) {
+    if (connection.tunnel->speaks_http2()) return share(id, connection);
     connection.is_open = true;
-    if (!watch(id, connection)) return end(id, out_of_resources());
+    if (!watch(id, connection)) return end(id, no_memory_for_connection());
     advance(id, connection);
   }
 
@@ -159,18 +201,21 @@ class KeptConnections::Impl {
   // Returns false if the request cannot be sent.
   bool send(Id id, Connection& connection) {
     Call& call = *connection.call;
+    if (call.text.empty()) {
+      call.text = request_text(call.request, connection.server);
+      std::string().swap(call.request.body);
+    }
     const Result<std::size_t> written =
         connection.tunnel->write(std::string_view(call.text).substr(call.sent_bytes));
     if (!written.ok()) return false;
     call.sent_bytes += *written;
-    const bool is_blocked = call.sent_bytes < call.text.size();
+    const bool is_blocked = !call.is_sent();
     return std::exchange(connection.waits_to_write, is_blocked) == is_blocked || watch(id, connection);
   }
 
   // Sends the rest of the request, and reads the answer. A server may answer before it has read everything.
   void advance(Id id, Connection& connection) {
-    const bool has_failed = connection.call && connection.call->sent_bytes < connection.call->text.size() &&
-                            !send(id, connection);
+    const bool has_failed = connection.call && !connection.call->is_sent() && !send(id, connection);
     for (int i = 0; i < kReadsPerTurn; ++i) {
       input_.clear();
       const Tunnel::Outcome outcome = connection.tunnel->read(input_);
@@ -191,7 +236,7 @@ class KeptConnections::Impl {
 
   void finish(Id id, Connection& connection) {
     Call& call = *connection.call;
-    if (call.is_abandoned || !call.reader.keeps_connection() || call.sent_bytes < call.text.size())
+    if (call.is_abandoned || !call.reader.keeps_connection() || !call.is_sent())
       return end(id, std::move(call.reader.response()));
     connection.until_ms = system_clock().now_ms() + limits_.idle_ms;
     check_times_at(connection.until_ms);
@@ -207,7 +252,7 @@ class KeptConnections::Impl {
       Connection lost = remove(id);
       lost.call->may_repeat = false;
       lost.call->sent_bytes = 0;
-      return open(std::move(lost.server), *std::move(lost.call), lost.until_ms);
+      return open(std::move(lost.server), Protocols::kHttp1, *std::move(lost.call), /*repeats=*/true);
     }
     if (connection.call && connection.call->reader.ends_with_connection())
       return end(id, std::move(connection.call->reader.response()));
@@ -259,7 +304,8 @@ class KeptConnections::Impl {
   CallLoop& loop_;
   const Limits limits_;
   std::map<Id, Connection> connections_;
-  std::vector<Id> idle_;  // the oldest first
+  std::vector<Id> idle_;        // the oldest first
+  std::vector<Shared> shared_;  // the connections with HTTP/2, which are not in connections_
   Id last_id_ = 0;
   std::int64_t next_check_ms_ = kNever;
   std::string input_;
@@ -269,16 +315,13 @@ KeptConnections::KeptConnections(CallLoop& loop, Limits limits)
     : impl_(std::make_unique<Impl>(loop, limits)) {}
 KeptConnections::~KeptConnections() = default;
 
-void KeptConnections::begin(ClientOptions server, ClientRequest request, Client::OnData on_data,
-                            AsyncClient::OnDone on_done) {
+void KeptConnections::begin(ClientOptions server, Protocols offered, ClientRequest request,
+                            Client::OnData on_data, AsyncClient::OnDone on_done) {
   if (const Result<void> checked = check_text(request, server.bearer_token); !checked.ok())
     return impl_->fail_later(std::move(on_done), checked.error());
-  Call call{.text = request_text(request, server),
-            .on_data = std::move(on_data),
-            .on_done = std::move(on_done),
-            .max_error_bytes = std::min(request.max_body_bytes, kMaxErrorBody),
-            .reader = AnswerReader(request.method)};
-  impl_->begin(std::move(server), std::move(call), request.timeout_ms);
+  const std::int64_t until_ms = system_clock().now_ms() + request.timeout_ms;
+  impl_->begin(std::move(server), offered,
+               {std::move(request), std::move(on_data), std::move(on_done), until_ms});
 }
 
 void KeptConnections::close() { impl_->close(); }

@@ -1,4 +1,4 @@
-// Makes many short HTTP/1.1 calls to changing servers, and keeps their connections for later calls. libcurl
+// Makes many short calls to changing servers, and keeps their connections for later calls. libcurl
 // only opens the connections, because its transfers cost more than the system calls for them (decision 0111).
 #pragma once
 
@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "libs/http/async_client.h"
+#include "libs/http/protocols.h"
 
 namespace coxswain::http {
 
@@ -14,7 +15,7 @@ namespace coxswain::http {
 class KeptConnections {
  public:
   struct Limits {
-    std::size_t idle_connections = 64;  // of all servers together
+    std::size_t idle_connections = 64;  // with HTTP/1.1, of all servers together
     std::int64_t idle_ms = 90'000;
   };
 
@@ -23,8 +24,9 @@ class KeptConnections {
 
   // Works like AsyncClient::begin() with `on_data`. The request needs a time-out, which also limits
   // connecting. If a kept connection ends before the first byte of the answer, the request is sent once more
-  // on a new one.
-  void begin(ClientOptions server, ClientRequest request, Client::OnData on_data,
+  // on a new one. If the server chooses HTTP/2, calls share a connection, and a call whose stream ends
+  // without an answer is repeated in the same way.
+  void begin(ClientOptions server, Protocols offered, ClientRequest request, Client::OnData on_data,
              AsyncClient::OnDone on_done);
   // Ends the open calls with kCancelled, and closes all connections. Do not begin a call afterwards.
   void close();

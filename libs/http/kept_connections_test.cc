@@ -58,7 +58,8 @@ struct Fixture {
       just_before();
       const auto data = std::make_shared<std::string>();
       connections->begin(
-          to, request, [data](std::string_view bytes) { return data->append(bytes).size() < 10; },
+          to, Protocols::kHttp1, request,
+          [data](std::string_view bytes) { return data->append(bytes).size() < 10; },
           [data, outcome](const Result<ClientResponse>& answer) {
             outcome->set_value(answer.ok() ? std::to_string(answer->status) + " " + *data + answer->body
                                            : answer.error().message);

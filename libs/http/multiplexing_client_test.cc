@@ -11,6 +11,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/pki/pki.h"
+#include "libs/http/kept_connections.h"
 #include "libs/http/payer.h"
 
 namespace coxswain::http::multiplexing_test {
@@ -61,6 +62,7 @@ struct ServerAndClient {
   void handle(const std::shared_ptr<Exchange>& exchange) {
     const Request& r = exchange->request();
     if (r.path == "/large") return exchange->respond({200, {}, {Chunk::of(std::string(10 << 20, 'x'))}});
+    if (r.path == "/echo") return exchange->respond({200, {{"From", r.remote_address}}, {Chunk::of(r.body)}});
     if (r.path == "/refused") {
       const std::string token(find_header(r.headers, "Authorization"));
       return exchange->respond({403, {{"Retry-After", "1"}}, {Chunk::of(token)}});
@@ -163,6 +165,52 @@ TEST_CASE("multiplexing: a server that is not trusted, or not there, gets no req
   CHECK(both.watches().empty());
   both.server->shutdown(0);
   CHECK(error_of(both.call({.target = "/a"})) == ErrorCode::kUnavailable);
+}
+
+TEST_CASE("multiplexing: kept connections share one connection only if both sides offer HTTP/2") {
+  const Protocols served = GENERATE(Protocols::kHttp1AndHttp2, Protocols::kHttp1);
+  const Protocols offered = GENERATE(Protocols::kHttp1AndHttp2, Protocols::kHttp1);
+  std::unique_ptr<KeptConnections> kept;
+  ServerAndClient both(served);
+  kept = std::make_unique<KeptConnections>(both.loop, KeptConnections::Limits());
+  const auto call = [&](const std::string& target, const std::string& body,
+                        std::int64_t timeout_ms = 60'000) {
+    const auto promise = std::make_shared<std::promise<Result<ClientResponse>>>();
+    both.loop.post([=, &kept, to = both.options] {
+      const auto data = std::make_shared<std::string>();
+      kept->begin(
+          to, offered, {.method = "POST", .target = target, .body = body, .timeout_ms = timeout_ms},
+          [data](std::string_view bytes) { return !data->append(bytes).empty(); },
+          [=](Result<ClientResponse> result) {
+            if (result.ok()) result->body = *data;
+            promise->set_value(std::move(result));
+          });
+    });
+    return promise->get_future();
+  };
+  std::vector<Outcome> open;
+  for (int i = 0; i < 10; ++i) open.push_back(call("/open", "x"));
+  CHECK(eventually([&] { return both.watches().size() == 10; }));
+  std::set<std::string> connections;
+  for (const auto& watch : both.watches()) connections.insert(watch->request().remote_address);
+  const bool shares = served == offered && served == Protocols::kHttp1AndHttp2;
+  CHECK(connections.size() == (shares ? 1 : 10));
+
+  const std::string large(2 << 20, 'x');
+  const ClientResponse echo = *call("/echo", large).get();
+  CHECK((echo.body == large));
+  CHECK(error_of(call("/open", "x", 50)) == ErrorCode::kDeadlineExceeded);
+  if (shares) CHECK(connections.contains(std::string(find_header(call("/echo", "").get()->headers, "From"))));
+  both.options.server_common_name = "another";
+  CHECK(error_of(call("/echo", "x")) == ErrorCode::kUnauthenticated);
+
+  std::promise<void> closed;
+  both.loop.post([&] {
+    kept->close();
+    closed.set_value();
+  });
+  closed.get_future().wait();
+  for (Outcome& outcome : open) CHECK(error_of(std::move(outcome)) == ErrorCode::kCancelled);
 }
 
 TEST_CASE("multiplexing: a loop can end while its connection is being made") {

@@ -1,4 +1,5 @@
-// The versions of HTTP that a server offers in the TLS handshake (ALPN). Without TLS, it speaks HTTP/1.1.
+// The versions of HTTP that a server or a client offers in the TLS handshake (ALPN). Without TLS, both speak
+// HTTP/1.1.
 #pragma once
 
 namespace coxswain::http {

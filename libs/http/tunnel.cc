@@ -31,10 +31,10 @@ class CurlTunnel final : public Tunnel {
   }
 
   Result<void> connect(std::stop_token stop, bool offers_http2 = false) {
-    if (!configure()) return make_error(ErrorCode::kResourceExhausted, "out of memory for a connection");
+    if (!configure()) return no_memory_for_connection();
     end_when_stopped(handle_, stop);
     if (offers_http2) {
-      offer_http2(handle_);
+      offer_http2(handle_, speaks_http2_);
       curl_easy_setopt(handle_, CURLOPT_QUICK_EXIT, 1L);  // a cancelled connection does not wait for DNS
     }
     const CURLcode code = curl_easy_perform(handle_);
@@ -43,10 +43,10 @@ class CurlTunnel final : public Tunnel {
     return conclude(code);
   }
 
-  bool begin(CallLoop& loop, std::function<void(const Result<void>&)> connected) {
+  bool begin(CallLoop& loop, Protocols offered, std::function<void(const Result<void>&)> connected) {
     if (!configure()) return false;
     curl_easy_setopt(handle_, CURLOPT_QUICK_EXIT, 1L);  // the loop must not wait for DNS
-    offer_http1(handle_);
+    offered == Protocols::kHttp1 ? offer_http1(handle_) : offer_http2(handle_, speaks_http2_);
     loop_ = &loop;
     loop.connect(handle_, [this, connected = std::move(connected)](int code) { connected(conclude(code)); });
     return true;
@@ -82,6 +82,7 @@ class CurlTunnel final : public Tunnel {
   }
 
   std::string failure() const override { return message_; }
+  bool speaks_http2() const override { return speaks_http2_; }
   void end_writing() override { ::shutdown(socket_, SHUT_WR); }
 
   void put_back(std::string bytes) { unread_ = std::move(bytes); }
@@ -109,6 +110,7 @@ class CurlTunnel final : public Tunnel {
   CallLoop* loop_ = nullptr;
   char message_[CURL_ERROR_SIZE] = {};
   curl_socket_t socket_ = CURL_SOCKET_BAD;
+  bool speaks_http2_ = false;
   std::string unread_;
 };
 
@@ -171,16 +173,20 @@ Result<void> read_body(Tunnel& tunnel, const Deadline& deadline, AnswerReader& r
 
 }  // namespace
 
-std::string request_text(const ClientRequest& request, const ClientOptions& server) {
+std::string ascii_target(std::string_view target) {
   constexpr std::string_view kHexDigits = "0123456789ABCDEF";
-  std::string head = request.method + " ";
-  for (const char c : request.target) {
+  std::string out;
+  for (const char c : target) {
     if (const auto byte = static_cast<unsigned char>(c); byte < 0x80)
-      head += c;
+      out += c;
     else
-      head += {'%', kHexDigits[byte >> 4], kHexDigits[byte & 15]};
+      out += {'%', kHexDigits[byte >> 4], kHexDigits[byte & 15]};
   }
-  head += " HTTP/1.1\r\n";
+  return out;
+}
+
+std::string request_text(const ClientRequest& request, const ClientOptions& server) {
+  std::string head = request.method + " " + ascii_target(request.target) + " HTTP/1.1\r\n";
   const auto add = [&head](std::string_view name, std::string_view value) {
     head.append(name).append(": ").append(value).append("\r\n");
   };
@@ -236,10 +242,10 @@ Result<std::unique_ptr<Tunnel>> connect_for_http2(const ClientOptions& server, s
   return std::unique_ptr<Tunnel>(std::move(tunnel));
 }
 
-std::unique_ptr<Tunnel> begin_connection(CallLoop& loop, const ClientOptions& server,
+std::unique_ptr<Tunnel> begin_connection(CallLoop& loop, const ClientOptions& server, Protocols offered,
                                          std::function<void(const Result<void>&)> connected) {
   auto tunnel = std::make_unique<CurlTunnel>(server);
-  return tunnel->begin(loop, std::move(connected)) ? std::move(tunnel) : nullptr;
+  return tunnel->begin(loop, offered, std::move(connected)) ? std::move(tunnel) : nullptr;
 }
 
 }  // namespace coxswain::http

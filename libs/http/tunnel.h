@@ -11,6 +11,7 @@
 
 #include "libs/common/base/result.h"
 #include "libs/http/client.h"
+#include "libs/http/protocols.h"
 
 namespace coxswain::http {
 
@@ -28,6 +29,7 @@ class Tunnel {
   virtual Result<std::size_t> write(std::string_view bytes) = 0;
   // The cause of a failed read or write, such as an alert of TLS. Empty if there is none.
   virtual std::string failure() const { return {}; }
+  virtual bool speaks_http2() const { return false; }  // the server has chosen it in the TLS handshake
   // Half-closes the connection: the server reads EOF, and may still send. Only for connections without TLS.
   virtual void end_writing() = 0;
 };
@@ -48,8 +50,11 @@ Result<std::unique_ptr<Tunnel>> connect_for_http2(const ClientOptions& server, s
 // Begins to open a connection without blocking. Returns null if there is no memory. The tunnel can be used
 // once `connected` has reported success, which happens after this function has returned. Destroying the
 // tunnel cancels that. Call this function, and use and destroy the tunnel, only on the thread of `loop`.
-std::unique_ptr<Tunnel> begin_connection(CallLoop& loop, const ClientOptions& server,
+std::unique_ptr<Tunnel> begin_connection(CallLoop& loop, const ClientOptions& server, Protocols offered,
                                          std::function<void(const Result<void>&)> connected);
+
+// Percent-encodes the bytes of a request's target that are not ASCII.
+std::string ascii_target(std::string_view target);
 
 // The bytes of a request in HTTP/1.1. Call check_text() first.
 std::string request_text(const ClientRequest& request, const ClientOptions& server);

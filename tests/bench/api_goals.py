@@ -190,7 +190,7 @@ def set_mutating_policy(b):
 
 
 @contextlib.contextmanager
-def validating_webhook(b):
+def validating_webhook(b, *flags):
     """Runs a webhook that allows all new ConfigMaps. It shares the cores with the server and the client."""
     port, home = free_port(), b.server.home
     subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=webhook "
@@ -203,7 +203,7 @@ def validating_webhook(b):
         wait_until(what, 30, lambda: b.call("POST", f"{CORE}/configmaps?dryRun=All", PROBE).status == status, 0.05)
     wait_for("the missing webhook refuses", 500)
     with subprocess.Popen([b.options.build / "bin/allowing_webhook", "--port", str(port), "--certificate", home / "hook.crt",
-                           "--key", home / "hook.key"]) as webhook:
+                           "--key", home / "hook.key", *flags]) as webhook:
         try:
             wait_for("the webhook allows", 201)
             yield
@@ -227,6 +227,8 @@ def admission(b):
     yield from creations("rules", "a quota and two policies")
     with validating_webhook(b):
         yield from creations("all", "a quota, two policies and a webhook")
+    with validating_webhook(b, "--only-http1"):
+        yield from creations("http1", "a quota, two policies and a webhook without HTTP/2")
 
 
 def pods(b):

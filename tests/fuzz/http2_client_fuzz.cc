@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
 
 #include "libs/common/base/check.h"
@@ -14,8 +15,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
   Http2ClientSession session;
-  for (int i = 0; i < 2; ++i)
-    session.open({{":method", "GET"}, {":scheme", "https"}, {":authority", "h"}, {":path", "/"}});
+  static const std::string large(70'000, 'x');  // more than the first window of flow control
+  for (const std::string_view body : {std::string_view(), std::string_view(large)}) {
+    const char* const method = body.empty() ? "GET" : "POST";
+    session.open({{":method", method}, {":scheme", "https"}, {":authority", "h"}, {":path", "/"}}, body);
+  }
   std::set<Http2ClientSession::StreamId> answered;
   for (std::size_t at = 0, piece = 1u + data[0]; at < bytes.size(); at += piece) {
     session.take_output();

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "libs/api/rules/addresses.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
@@ -38,6 +39,7 @@ struct AnswerHold {
 
 struct OpenCall {
   http::ClientOptions server;
+  http::Protocols offered = http::Protocols::kHttp1;
   http::ClientRequest request;
   std::string name, url;         // used in the log and in error messages
   store::Revision revision = 0;  // of the object that configures the webhook
@@ -72,6 +74,15 @@ std::optional<store::Revision> revision_of_webhook(const store::Store& store, co
   const Result<store::EntryPtr> entry = store.get("/registry/" + resource + "/" + parts[1]);
   if (!entry.ok()) return std::nullopt;
   return (*entry)->mod_revision;
+}
+
+// Like Kubernetes, the server offers HTTP/2 only to these webhooks. Others may be behind a load balancer,
+// which would send all calls of one connection to the same backend.
+bool is_on_loopback(std::string_view authority) {
+  const std::string_view host = authority.starts_with('[') ? authority.substr(1, authority.find(']') - 1)
+                                                           : authority.substr(0, authority.find(':'));
+  const auto address = api::address_traits(host);
+  return address ? address->loopback : iequals(host, "localhost");
 }
 
 // Operators know the most common failures by the words of Kubernetes' client, and search for them.
@@ -194,6 +205,8 @@ class WebhookCaller::Impl {
       if (open.server.base_url.contains('@'))
         return make_error(ErrorCode::kInvalidArgument,
                           "the URL of the webhook must not have a user name or password");
+      if (is_on_loopback(std::string_view(open.server.base_url).substr(kScheme.size())))
+        open.offered = http::Protocols::kHttp1AndHttp2;
       const std::size_t end = url.find_first_of("?#");
       path = url.substr(0, end).substr(open.server.base_url.size());
     }
@@ -291,7 +304,7 @@ class WebhookCaller::Impl {
       if (!is_large || !finish_on_parser(open, response->status)) finish(*open, response);
     };
     const bool begun = contain("call of a webhook", [&] {
-      connections_->begin(std::move(open->server), std::move(open->request), on_data, on_done);
+      connections_->begin(std::move(open->server), open->offered, std::move(open->request), on_data, on_done);
     });
     if (!begun) finish(*open, make_error(ErrorCode::kCancelled, "out of memory"));
   }
