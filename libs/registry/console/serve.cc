@@ -32,7 +32,8 @@ api::ApiResult<http::Response> console_response(const http::Request& request) {
   http::Response response{.may_pack = false};
   response.headers = {{"Content-Type", std::string(file->type)},
                       {"ETag", std::string(file->etag)},
-                      {"Cache-Control", "no-cache"},
+                      // A browser fetches the icon again for each new address.
+                      {"Cache-Control", file->name == "icon.svg" ? "max-age=86400" : "no-cache"},
                       {"Vary", "Accept-Encoding"},
                       {"Content-Security-Policy", kConsolePolicy},
                       {"Cross-Origin-Opener-Policy", "same-origin"},

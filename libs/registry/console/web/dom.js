@@ -64,3 +64,6 @@ addEventListener('keydown', event => {
   event.preventDefault();
   action();
 });
+
+// Resolves when the next frame has been drawn. Work that can wait for it does not delay what the user is waiting for.
+export const afterFrame = () => new Promise(done => requestAnimationFrame(() => setTimeout(done)));

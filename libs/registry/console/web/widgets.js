@@ -87,6 +87,9 @@ export function dialog({title, content, confirm, danger, act, wide}) {
   }));
 }
 
+// Even for a loaded module, import() lets the browser draw an empty page first.
+const loadedModules = new Map();
+
 // The browser remembers a module that it could not fetch, so only a reload helps after an aborted request (see send()).
 // If the server has the file, the page is reloaded, but only once until the import succeeds.
 async function importOrReload(file, signal) {
@@ -94,6 +97,7 @@ async function importOrReload(file, signal) {
   try {
     const module = await import(file);
     sessionStorage.removeItem(key);
+    loadedModules.set(file, module);
     return module;
   } catch (error) {
     await send('/console/' + file.slice('./'.length), {accept: '*/*', signal});
@@ -108,7 +112,7 @@ async function importOrReload(file, signal) {
 // Imports FOLDER/NAME.js, and calls its default export to fill `place`.
 export async function mount(place, file, context) {
   try {
-    const {default: show} = await importOrReload(file, context.signal);
+    const {default: show} = loadedModules.get(file) ?? await importOrReload(file, context.signal);
     if (!context.signal.aborted) await show(place, context);
   } catch (error) {
     if (!context.signal.aborted) put(place, h('.empty', {role: 'alert'}, h('strong', 'This page cannot be shown'), h('p', error.message)));

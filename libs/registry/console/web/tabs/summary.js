@@ -107,7 +107,8 @@ function secretCard(target, onError) {
   return element;
 }
 
-export default function (place, {target, load, changes, signal}) {
+// Resolves when the facts are on the page, or cannot be read.
+export default async function (place, {target, load, changes, signal}) {
   const {kind} = target, isSecret = kind.id === 'secrets', alert = alertBox();
   const why = h('.stack'), special = h(''), details = h(''), tree = h(''), conditions = h(''), gone = h('');
   const columns = h('.columns', h('.stack', isSecret && secretCard(target, alert.show), special, tree), h('.stack', details, conditions));
@@ -133,6 +134,8 @@ export default function (place, {target, load, changes, signal}) {
       ['If it was deleted, ', h('a', {href: objectHref({resource: kind.id, ...target}, 'timeline')}, 'its timeline'), ' says who did it, and can bring it back.']));
   });
 
+  await state.first;
+
   const causes = poll(signal, 3000, async signal => {
     const answer = await insight('why', queryOf(target), signal).catch(absent);
     const findings = answer?.findings.filter(one => !one.effect) ?? [];
@@ -142,9 +145,9 @@ export default function (place, {target, load, changes, signal}) {
   changes.addEventListener('acted', () => (state.now(), causes.now()));
 
   if (hasPods(kind) || kind.id === 'nodes') {
-    state.first.then(() => poll(signal, 10_000, async signal => {
+    poll(signal, 10_000, async signal => {
       measured = await measure(target, object, signal).catch(() => []);  // a pod that has just started has no metrics
       if (object && !signal.aborted) drawSpecial();
-    }));
+    });
   }
 }

@@ -1,6 +1,6 @@
 // The table of any kind. The server sorts, filters and counts; the page holds only the rows around the visible ones.
 import {insight, may} from '../api.js';
-import {h, onKeys, put, update} from '../dom.js';
+import {afterFrame, h, onKeys, put, update} from '../dom.js';
 import {count, textOf} from '../format.js';
 import {hasPods, kindNamed} from '../kinds.js';
 import {poll} from '../poll.js';
@@ -142,7 +142,7 @@ export default async function (place, {parts, query: state, signal, setTitle}) {
       toggle('Wide', Boolean(state.wide), wide => change({wide}))),
     h('.card.frame', table.element, nothing), announcement);
 
-  let restored = lastPlace.address === listHref(kind.id, state) ? lastPlace : null, announces = true;
+  let restored = lastPlace.address === listHref(kind.id, state) ? lastPlace : null, announces = true, address = location.hash, isAddressOld = false;
   const rows = poll(signal, 1000, async signal => {
     const [first, end] = table.visible(), offset = Math.max(0, (restored ? Math.floor(restored.top / ROW) : first) - SPARE_ROWS);
     const {q, labelSelector} = filterOf(state.filter), {health, sort, descending} = state;
@@ -166,12 +166,20 @@ export default async function (place, {parts, query: state, signal, setTitle}) {
 
   function change(changes) {
     Object.assign(state, changes);
-    history.replaceState(null, '', listHref(kind.id, state));
     Object.assign(table.element, {scrollTop: 0, ariaBusy: 'true'});
     table.chosen = -1;
     announces = true;
-    rows.now();
+    isAddressOld = true;
+    rows.now().then(afterFrame).then(saveAddress);
   }
+
+  // A new address keeps the browser busy. So it is set after the rows are drawn, or before an input that may leave the page.
+  function saveAddress() {
+    if (!isAddressOld || signal.aborted || location.hash !== address) return;
+    history.replaceState(null, '', listHref(kind.id, state));
+    [address, isAddressOld] = [location.hash, false];
+  }
+  for (const type of ['click', 'keydown']) addEventListener(type, saveAddress, {capture: true, signal});
 
   function follow() {
     table.draw();
@@ -184,5 +192,6 @@ export default async function (place, {parts, query: state, signal, setTitle}) {
   });
   signal.addEventListener('abort', () => lastPlace = {address: listHref(kind.id, state), top: table.element.scrollTop, chosen: table.chosen});
   onKeys(signal, {...table.keys(), '/': () => filter.focus()});
+  await rows.first.then(afterFrame);
   create.hidden = !await may('create', {kind, namespace: kind.namespaced ? namespace || 'default' : ''}).catch(() => false);
 }

@@ -1,7 +1,7 @@
 // One object: its title, what the user may do with it, and its tabs. A tab is one file in tabs/.
 import {permittedActions} from '../actions.js';
 import {insight, may, request} from '../api.js';
-import {h, onKeys, put, update} from '../dom.js';
+import {afterFrame, h, onKeys, put, update} from '../dom.js';
 import {hasPods, kindNamed, kinds, pathOf, queryOf} from '../kinds.js';
 import {poll} from '../poll.js';
 import {href, listHref, objectHref} from '../routes.js';
@@ -41,6 +41,14 @@ export default async function (place, context) {
   const load = signal => request(pathOf(target), {accept, signal});
   const changes = new EventTarget();  // gets "tree" for each new tree, and "acted" after an action of the user
   const mounted = mount(body, `./tabs/${tab.name}.js`, {...context, target, load, changes});
+  onKeys(signal, {
+    Escape: () => location.hash = listHref(id),
+    ...Object.fromEntries(TABS.flatMap(one => [...one.keys].map(key => [key, () => location.hash = tabHref(one)]))),
+  });
+
+  // The tree reads all objects of the namespace, so the facts of the summary come first.
+  if (tab.name === 'summary') await mounted.then(afterFrame);
+  if (signal.aborted) return;
   const tree = poll(signal, 2000, async signal => {
     const answer = await insight('tree', {...queryOf(target), children: 8}, signal), {level, reason} = answer.root.health;
     update(health, level !== 'none' && h('span.pill', {class: level}, mark(level), reason || level));
@@ -52,10 +60,6 @@ export default async function (place, context) {
     alert.show(actions.hidden ? null : error);
   });
   changes.addEventListener('acted', tree.now);
-  onKeys(signal, {
-    Escape: () => location.hash = listHref(id),
-    ...Object.fromEntries(TABS.flatMap(one => [...one.keys].map(key => [key, () => location.hash = tabHref(one)]))),
-  });
 
   const [allowedTabs, buttons] = await Promise.all([permittedTabs(target), permittedActions(target, load, () => changes.dispatchEvent(new Event('acted')))]);
   drawTabs(allowedTabs);

@@ -1,6 +1,6 @@
 // The first page: what is there, what is wrong, and what has changed.
 import {absent, insight, request} from '../api.js';
-import {h, put, update} from '../dom.js';
+import {afterFrame, h, put, update} from '../dom.js';
 import {authorOf, count, counted, quantity} from '../format.js';
 import {kinds} from '../kinds.js';
 import {poll} from '../poll.js';
@@ -37,7 +37,7 @@ function verdict({kinds: all, notSearched, partlySearched, cut}) {
   return (parts.join(', ') || 'Nothing is failing') + (isPartial ? ', among the objects that you may read' : '') + (cut ? '. The count is incomplete.' : '.');
 }
 
-export default function (place, {signal, setTitle}) {
+export default async function (place, {signal, setTitle}) {
   const {namespace} = scope, alert = alertBox(), usages = new Map();
   const [lead, tiles, problems, nodes, changes, everything] = ['p.lead', '.tiles', '', '', '', ''].map(name => h(name));
   let shownNodes = [];
@@ -60,13 +60,15 @@ export default function (place, {signal, setTitle}) {
     drawNodes();
   }, alert.show);
 
+  await overview.first.then(afterFrame);
+
   // Each node is asked by its name, because a list would make the server ask all kubelets.
-  overview.first.then(() => poll(signal, 10_000, async signal => {
+  poll(signal, 10_000, async signal => {
     usages.clear();
     await Promise.all(shownNodes.map(({name}) => request('/apis/metrics.k8s.io/v1beta1/nodes/' + encodeURIComponent(name), {signal})
       .then(metrics => usages.set(name, metrics.usage), () => {})));
     drawNodes();
-  }));
+  });
 
   poll(signal, 5000, async signal => {
     const answer = await insight('changes', {namespace, limit: 40}, signal).catch(absent);
