@@ -1,4 +1,5 @@
 """The endpoints below /insight/v1 and their commands: above all, that each caller sees only what it may read."""
+import random
 from urllib.parse import urlencode
 
 from backends import *
@@ -269,6 +270,33 @@ def test_view_and_overview_follow_changes(s):
         make(s, "widgets", "default", name, "/apis/a.io/v1", **WIDGET, size=size)
     equal(names("widgets.a.io", sort="size"), ["b", "a"], "a column of a custom kind")
     equal(s.stop(), 0, "the server stops while it has a cache")
+
+
+def test_a_large_view_follows_changes(s):
+    """From 1,000 rows on, the server applies the changes to its rows, and does not read all objects again."""
+    maps, connection, chance = {}, s.connect(), random.Random(1)
+
+    def change(ns, name):
+        path, keys = f"/api/v1/namespaces/{ns}/configmaps", chance.randrange(4)
+        body = {"metadata": {"name": name, "labels": {"keys": str(keys)}}, "data": {f"k{i}": "" for i in range(keys)}}
+        method = "POST" if (ns, name) not in maps else chance.choice(["PUT", "DELETE"])
+        answer = s.call(method, path if method == "POST" else f"{path}/{name}", None if method == "DELETE" else body, connection=connection)
+        check(answer.status < 300, answer.body)
+        maps[ns, name] = keys
+        if method == "DELETE":
+            del maps[ns, name]
+
+    for number in range(1100):
+        change("default", f"own-{number:04}")
+    grant(s, "eve", "default", ["configmaps"])
+    for changes in (0, 1, 40, 0, 40, 400, 3):
+        for _ in range(changes):
+            change(chance.choice(["default", "kube-public"]), f"own-{chance.choice([0, 1, 1099, 1100, chance.randrange(1200)]):04}")
+        for user, query in ((None, {}), (None, {"namespace": "default"}), ("eve", {}), (None, {"labelSelector": "keys"})):
+            wanted = sorted((keys, ns, name) for (ns, name), keys in maps.items() if ns == "default" or not (user or "namespace" in query))
+            view = ask(s, "view", user, kind="cm", q="own-", sort="data", limit=1000, **query)
+            equal((view["matched"], view["cut"]), (len(wanted), False), f"the count for {user} with {query}")
+            equal([(row["cells"][1], row["namespace"], row["name"]) for row in view["rows"]], wanted[:1000], f"the rows for {user} with {query}")
 
 
 def test_coxctl_says_that_the_cluster_is_not_coxswain(s):

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "libs/common/base/prefetch.h"
+
 namespace coxswain::api {
 namespace {
 
@@ -50,34 +52,80 @@ int compare_naturally(std::string_view a, std::string_view b) {
   return static_cast<unsigned char>(a[at]) < static_cast<unsigned char>(b[at]) ? -1 : 1;
 }
 
+struct SortedCell {
+  double number;
+  std::string_view text;
+  std::size_t index;
+};
+
+SortedCell sorted_cell(const std::vector<std::string_view>& cells, std::size_t index) {
+  const double number = number_in_cell(cells[index]);
+  return {number, number == HUGE_VAL ? cells[index] : "", index};
+}
+
+struct CellOrder {
+  bool operator()(const SortedCell& a, const SortedCell& b) const {
+    if (a.number != b.number) return (a.number < b.number) != descending;
+    const int order = compare_naturally(a.text, b.text);
+    return order != 0 ? (order < 0) != descending : a.index < b.index;
+  }
+  bool descending;
+};
+
+// Unordered cells that have consecutive places in the sorted column, beginning with `first`.
+struct NearCells {
+  std::vector<SortedCell> cells;
+  std::size_t first = 0;
+};
+
+// A sorted sample gives two bounds around the places from `offset` to `end`, so most cells are compared only
+// once. The result lacks some of these places if the sample was not typical.
+NearCells guess_near_cells(const std::vector<std::string_view>& cells, CellOrder before, std::size_t offset,
+                           std::size_t end) {
+  constexpr std::size_t kSample = 1024, kMargin = 64;  // the margin is four standard deviations
+  if (cells.size() < 8 * kSample) return {};
+  std::vector<SortedCell> sample;
+  for (std::size_t i = 0; i < kSample; ++i) sample.push_back(sorted_cell(cells, i * cells.size() / kSample));
+  std::ranges::sort(sample, before);
+  const std::size_t low = offset * kSample / cells.size(), high = end * kSample / cells.size() + kMargin;
+  const auto is_below = [&](const SortedCell& cell) {
+    return low >= kMargin && before(cell, sample[low - kMargin]);
+  };
+  const bool are_most_below = 2 * offset > cells.size();
+  NearCells near;
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    if (i + 2 * kItemsAhead < cells.size()) prefetch(cells[i + 2 * kItemsAhead].data(), 1);
+    const SortedCell cell = sorted_cell(cells, i);
+    const auto is_above = [&] { return high < kSample && before(sample[high], cell); };
+    if (!are_most_below && is_above()) continue;
+    if (is_below(cell))
+      ++near.first;
+    else if (!are_most_below || !is_above())
+      near.cells.push_back(cell);
+  }
+  return near;
+}
+
 }  // namespace
 
 std::vector<std::size_t> sorted_window(const std::vector<std::string_view>& cells, bool descending,
                                        std::size_t offset, std::size_t limit) {
-  if (offset >= cells.size()) return {};
-  struct Item {
-    double number;
-    std::string_view text;
-    std::size_t index;
-  };
-  std::vector<Item> items;
-  items.reserve(cells.size());
-  for (const std::string_view cell : cells) {
-    const double number = number_in_cell(cell);
-    items.push_back({number, number == HUGE_VAL ? cell : "", items.size()});
+  if (offset >= cells.size() || limit == 0) return {};
+  const std::size_t count = std::min(limit, cells.size() - offset);
+  const CellOrder before{descending};
+  NearCells near = guess_near_cells(cells, before, offset, offset + count);
+  if (near.first > offset || near.first + near.cells.size() < offset + count) {
+    near = {};
+    near.cells.reserve(cells.size());
+    for (std::size_t i = 0; i < cells.size(); ++i) near.cells.push_back(sorted_cell(cells, i));
   }
-  const auto before = [descending](const Item& a, const Item& b) {
-    if (a.number != b.number) return (a.number < b.number) != descending;
-    const int order = compare_naturally(a.text, b.text);
-    return order != 0 ? (order < 0) != descending : a.index < b.index;
-  };
-  const auto begin = items.begin() + static_cast<std::ptrdiff_t>(offset);
-  const auto end = begin + static_cast<std::ptrdiff_t>(std::min(limit, items.size() - offset));
-  std::nth_element(items.begin(), end, items.end(), before);
-  std::nth_element(items.begin(), begin, end, before);
+  const auto begin = near.cells.begin() + static_cast<std::ptrdiff_t>(offset - near.first);
+  const auto end = begin + static_cast<std::ptrdiff_t>(count);
+  std::nth_element(near.cells.begin(), end, near.cells.end(), before);
+  std::nth_element(near.cells.begin(), begin, end, before);
   std::sort(begin, end, before);
   std::vector<std::size_t> window;
-  for (auto item = begin; item != end; ++item) window.push_back(item->index);
+  for (auto cell = begin; cell != end; ++cell) window.push_back(cell->index);
   return window;
 }
 

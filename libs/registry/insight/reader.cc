@@ -270,14 +270,20 @@ bool Reader::scan_named(const Kind& kind, std::string_view ns, const Rules& rule
 }
 
 void Reader::scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint) {
+  const auto listed = [&](std::string_view name) { return unfiltered_scan(kind, name, visit, hint); };
+  scan_namespaces(kind, ns, listed, visit);
+}
+
+void Reader::scan_namespaces(const Kind& kind, std::string_view ns, const VisitNamespace& listed,
+                             const Visit& named) {
   if (!kind.resource->namespaced) ns = {};
   if (may("list", kind, ns)) {
-    unfiltered_scan(kind, ns, visit, hint);
+    if (is_key_part(ns)) listed(ns);
     return;
   }
   bool may_read_any = false;
   if (!ns.empty() || !kind.resource->namespaced) {
-    scan_named(kind, ns, own_rules(ns).at(std::string(ns)), visit, may_read_any);
+    scan_named(kind, ns, own_rules(ns).at(std::string(ns)), named, may_read_any);
   } else {
     for (const auto& [name, rules] : own_rules("")) {
       if (name.empty() || is_out_of_time()) continue;
@@ -286,9 +292,7 @@ void Reader::scan(const Kind& kind, std::string_view ns, const Visit& visit, con
           std::ranges::any_of(rules, [&](const PolicyRule& rule) { return allows(rule, access); }) &&
           may(access);
       may_read_any |= lists;
-      if (!(lists ? unfiltered_scan(kind, name, visit, hint)
-                  : scan_named(kind, name, rules, visit, may_read_any)))
-        break;
+      if (!(lists ? listed(name) : scan_named(kind, name, rules, named, may_read_any))) break;
     }
   }
   note_not_searched(kind, may_read_any);

@@ -72,11 +72,18 @@ class Reader {
   // scan.
   using Visit = std::function<bool(Entries& part)>;
   void scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint = nullptr);
+  // Like scan(), but it only names each namespace whose objects the caller may list; "" stands for all.
+  // `named` gets the objects that the caller may read by their names.
+  using VisitNamespace = std::function<bool(std::string_view ns)>;
+  void scan_namespaces(const Kind& kind, std::string_view ns, const VisitNamespace& listed,
+                       const Visit& named);
   std::size_t count(const Kind& kind, std::string_view ns);  // the size of list(), usually without reading it
 
   // --- for endpoints that filter by themselves: nothing of a result may reach the caller without may() ----
   store::EntryPtr unfiltered_get(const Kind& kind, std::string_view ns, std::string_view name);  // or null
   Entries unfiltered_list(const Kind& kind, std::string_view ns, const Selection* selection = nullptr);
+  // Returns false if the scan has ended early.
+  bool unfiltered_scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint);
   // The request, with the store in `core`. Entries from there must also pass without_secret_values().
   const Call& unfiltered_call() const { return call_; }
 
@@ -98,8 +105,7 @@ class Reader {
   using Rules = std::vector<PolicyRule>;
   // The caller's rules by namespace; "" has the cluster-wide ones. They only suggest what to ask may().
   const std::map<std::string, Rules>& own_rules(std::string_view ns);
-  // These return false if `visit` has ended the scan.
-  bool unfiltered_scan(const Kind& kind, std::string_view ns, const Visit& visit, const Selection* hint);
+  // Returns false if `visit` has ended the scan.
   bool scan_named(const Kind& kind, std::string_view ns, const Rules& rules, const Visit& visit,
                   bool& may_read_any);
 

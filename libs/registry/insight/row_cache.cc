@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "libs/api/rules/json_path.h"
+#include "libs/common/base/prefetch.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/projection.h"
@@ -21,6 +22,8 @@ namespace {
 constexpr std::int64_t kRowIdleMs = 30'000, kSweepMs = 10'000;
 constexpr std::size_t kRowsOfRun = 10'000;  // about 0.2 s for pods
 constexpr std::size_t kMostCellBytes = 256, kMostRowBytes = 4'096, kMostColumns = 64;
+// The store is asked for the changes of a table with at least this many rows. Smaller ones are read again.
+constexpr std::size_t kRowsForChanges = 1'000;
 using CellPlace = std::uint16_t[2];
 
 // Returns the milliseconds that the cell shows as a duration, as if it were the year 10000. Returns nothing
@@ -65,6 +68,7 @@ class RowMaker {
     for (const char* path : {"kind", "apiVersion", "status"}) fields_.add(path);  // for the health
   }
 
+  // The text of `row` must be its key.
   void fill(const store::Entry& entry, CachedRow& row) {
     const json::Value object = parse(entry);
     const Health health = health_of(object);
@@ -93,11 +97,10 @@ class RowMaker {
       const std::string cell = cells[i].is_string() ? cells[i].as_string() : json::write(cells[i]);
       add(i, cell.ends_with(" ago)") ? cell.substr(0, cell.rfind(" (")) : cell);  // "3 (5m ago)"
     }
-    const KeyParts key = split_key(entry.key);
-    if (kind_.resource->namespaced) text.append(key.ns).push_back('/');
-    text.append(key.name).append("\n").append(health.reason, 0, 64);
-    row.text = text;
+    row.key_from = static_cast<std::uint32_t>(text.size());
+    row.text = text.append(row.text).append("\n").append(health.reason, 0, 64);
     row.level = health.level;
+    row.is_made = true;
   }
 
  private:
@@ -114,45 +117,54 @@ class RowMaker {
   std::string buffer_;
 };
 
-struct KindRows {
-  std::mutex mutex;
-  std::map<std::string, CachedRow, std::less<>> rows;  // by namespace and name; guarded by mutex
+using RowPtr = std::shared_ptr<const CachedRow>;
+
+// The objects of one kind in one namespace, or in all. A request makes a new table from the previous one, so
+// it reads and makes rows without a lock.
+struct RowTable {
+  std::vector<RowPtr> rows;      // in the order of their keys
+  store::Revision revision = 0;  // the rows have all changes up to this revision; 0: some objects are missing
+  std::size_t made = 0;          // how many rows are made
+};
+using TablePtr = std::shared_ptr<const RowTable>;
+
+struct KeptTable {
+  TablePtr table;
+  std::int64_t used_ms = 0;
 };
 
-// The caches of each api-server of this process. One exists only while its sweeping thread runs.
-std::mutex caches_mutex;
-std::map<const Core*, std::map<std::string, std::shared_ptr<KindRows>>> caches;  // guarded by caches_mutex
+// The tables of each api-server of this process, by kind and namespace. An api-server has an entry only while
+// its sweeping thread runs.
+std::mutex tables_mutex;
+std::map<const Core*, std::map<std::string, KeptTable>> tables;  // guarded by tables_mutex
 
 // Returns false when the cache is gone.
 bool sweep(const Core& core, bool is_stopping) {
-  std::unique_lock lock(caches_mutex);
-  auto kinds = caches.at(&core);
-  lock.unlock();
+  std::vector<TablePtr> dropped;  // they are freed after the lock is released
   const std::int64_t idle_ms = core.clock.now_ms() - kRowIdleMs;
-  for (const auto& [name, kind] : kinds) {
-    const std::lock_guard rows_lock(kind->mutex);
-    std::erase_if(kind->rows, [&](const auto& row) { return row.second.used_ms < idle_ms; });
+  const std::lock_guard lock(tables_mutex);
+  auto& kept = tables.at(&core);
+  for (auto& [name, one] : kept) {
+    if (is_stopping || one.used_ms < idle_ms) dropped.push_back(std::move(one.table));
   }
-  kinds.clear();
-  lock.lock();
-  auto& cache = caches.at(&core);
-  // Requests get their pointer under caches_mutex, so none can use a kind that has a single owner.
-  std::erase_if(cache, [](const auto& kind) {
-    if (kind.second.use_count() > 1) return false;
-    const std::lock_guard rows_lock(kind.second->mutex);
-    return kind.second->rows.empty();
-  });
-  if (!cache.empty() && !is_stopping) return true;
-  caches.erase(&core);
+  std::erase_if(kept, [](const auto& one) { return one.second.table == nullptr; });
+  if (!kept.empty()) return true;
+  tables.erase(&core);
   return false;
 }
 
-std::shared_ptr<KindRows> rows_of_kind(Core& core, const Kind& kind) {
-  std::string name = name_of_kind(kind);
-  if (const CustomKind* custom = custom_kind(*kind.resource))  // a new definition may have other columns
-    name += "@" + std::to_string(custom->definition.entry->mod_revision);
-  const std::lock_guard lock(caches_mutex);
-  if (!caches.contains(&core)) {
+TablePtr kept_table(const Core& core, const std::string& name) {
+  const std::lock_guard lock(tables_mutex);
+  const auto kept = tables.find(&core);
+  if (kept == tables.end()) return nullptr;
+  const auto found = kept->second.find(name);
+  return found == kept->second.end() ? nullptr : found->second.table;
+}
+
+// If another request has replaced `previous` meanwhile, the table with more finished rows stays.
+void keep_table(Core& core, const std::string& name, const TablePtr& previous, TablePtr table) {
+  const std::lock_guard lock(tables_mutex);
+  if (!tables.contains(&core)) {
     std::stop_source stop;
     core.log_threads.run(
         [&core, stop] {
@@ -162,10 +174,217 @@ std::shared_ptr<KindRows> rows_of_kind(Core& core, const Kind& kind) {
         },
         [stop]() mutable { stop.request_stop(); });
   }
-  std::shared_ptr<KindRows>& rows = caches[&core][name];
-  if (rows == nullptr) rows = std::make_shared<KindRows>();
-  return rows;
+  KeptTable& kept = tables[&core][name];
+  kept.used_ms = core.clock.now_ms();
+  if (kept.table == nullptr || kept.table == previous || kept.table->made <= table->made)
+    kept.table.swap(table);
 }
+
+// Rows are scattered in memory, and their texts, too.
+void prefetch_rows_after(const std::vector<RowPtr>& rows, std::size_t at) {
+  constexpr std::size_t kRowBytes = 128, kTextBytes = 192;
+  if (at + 2 * kItemsAhead >= rows.size()) return;
+  prefetch(rows[at + 2 * kItemsAhead].get(), kRowBytes);
+  prefetch(rows[at + kItemsAhead]->text.data(), kTextBytes);
+}
+
+auto first_row_from(const std::vector<RowPtr>& rows, std::string_view key) {
+  return std::ranges::lower_bound(rows, key, {}, &CachedRow::key);
+}
+
+// One run of visit_rows().
+class RowVisit {
+ public:
+  RowVisit(Reader& reader, const Kind& kind, const Selection& selection, const RowSelectors& selectors,
+           const std::function<void(const CachedRow&)>& visit)
+      : reader_(reader),
+        kind_(kind),
+        selection_(selection),
+        hash_(hash_text(std::to_string(selectors.labels.size()) + " " + selectors.labels + selectors.fields)),
+        visit_(visit) {}
+
+  RowOwners run(std::string_view ns) {
+    // Objects that the caller may read only by their names are few, and their rows are not kept.
+    const auto visit_named = [this](const Entries& entries) {
+      for (const store::EntryPtr& entry : entries) owners_.push_back(visit_entry(*entry, nullptr));
+      return true;
+    };
+    reader_.scan_namespaces(kind_, ns, std::bind_front(&RowVisit::visit_namespace, this), visit_named);
+    if (has_progress_ && (made_ == kRowsOfRun || reader_.is_out_of_time())) reader_.run_again();
+    if (made_ == kRowsOfRun) reader_.note_cut();
+    return std::move(owners_);
+  }
+
+ private:
+  using Changes = std::map<std::string, store::EntryPtr, std::less<>>;  // by key; null for a deleted object
+
+  // The caller may list all objects of `ns`.
+  bool visit_namespace(std::string_view ns) {
+    std::string all = name_of_kind(kind_);
+    if (const CustomKind* custom = custom_kind(*kind_.resource))  // a new definition may have other columns
+      all += "@" + std::to_string(custom->definition.entry->mod_revision);
+    const std::string name = all + "/" + std::string(ns);
+    const TablePtr previous = kept_table(core_, name);
+    const std::size_t work_before = work_;
+    TablePtr table = previous == nullptr ? nullptr : with_changes(previous, ns);
+    if (table != nullptr)
+      visit_table(*table);
+    else
+      table = read_again(previous != nullptr ? previous : kept_table(core_, all + "/"), ns);
+    has_progress_ |= work_ != work_before;
+    if (!table->rows.empty()) keep_table(core_, name, previous, table);
+    owners_.push_back(std::move(table));
+    return !reader_.is_out_of_time();
+  }
+
+  void visit_table(const RowTable& table) {
+    for (std::size_t i = 0; i < table.rows.size() && (i % 256 != 0 || !reader_.is_out_of_time()); ++i) {
+      prefetch_rows_after(table.rows, i);
+      if (table.rows[i]->is_made) visit_(*table.rows[i]);
+    }
+  }
+
+  // Returns null if it is better to read the objects again. Selectors need the objects, and the changes of
+  // Secrets would bring their values.
+  TablePtr with_changes(const TablePtr& previous, std::string_view ns) {
+    const std::vector<RowPtr>& rows = previous->rows;
+    if (!selection_.everything() || previous->revision == 0 || rows.size() < kRowsForChanges ||
+        previous->made < rows.size() || name_of_kind(kind_) == "secrets")
+      return nullptr;
+    const auto table = std::make_shared<RowTable>();
+    table->revision = previous->revision;
+    const std::optional<Changes> changes = read_changes(ns, rows.size() / 4, table->revision);
+    if (!changes) return nullptr;
+    if (table->revision == previous->revision) return previous;
+    table->rows.reserve(rows.size() + changes->size());
+    auto next = rows.begin();
+    const auto copy_until = [&](auto end) {
+      for (; next != end; ++next) {
+        if (end - next > 2 * std::ptrdiff_t{kItemsAhead}) prefetch_item(next[2 * kItemsAhead]);
+        table->rows.push_back(*next);
+      }
+    };
+    std::size_t unmade = 0;
+    for (const auto& [key, entry] : *changes) {
+      copy_until(first_row_from(rows, key));
+      if (next != rows.end() && (*next)->key() == key) ++next;
+      if (entry != nullptr) unmade += !table->rows.emplace_back(new_row(*entry, /*is_wanted=*/true))->is_made;
+    }
+    copy_until(rows.end());
+    table->made = table->rows.size() - unmade;
+    return table;
+  }
+
+  // Advances `revision` to the present. Returns nothing if there are more than `most` changes, or if they are
+  // not at hand.
+  std::optional<Changes> read_changes(std::string_view ns, std::size_t most,
+                                      store::Revision& revision) const {
+    constexpr std::int64_t kMostMs = 20;  // old changes come from the disk
+    constexpr std::size_t kMostBytes = 32 << 20;
+    const store::Revision now = core_.store.revision();
+    const std::int64_t until_ms = core_.clock.now_ms() + kMostMs;
+    const auto watcher = core_.store.watch(key_prefix(*kind_.resource, ns), revision);
+    if (!watcher.ok()) return std::nullopt;
+    Changes changes;
+    for (std::size_t bytes = 0; revision < now;) {
+      const Result<store::WatchBatch> batch = (*watcher)->poll(64);
+      if (!batch.ok() || changes.size() > most || bytes > kMostBytes || core_.clock.now_ms() > until_ms)
+        return std::nullopt;
+      for (const auto& event : batch->events) {
+        bytes += event->entry->value.size();
+        changes[std::string(key_of(*event->entry))] =
+            event->type == store::Event::Type::kPut ? event->entry : nullptr;
+      }
+      revision = std::max(revision, batch->progress);
+    }
+    return changes;
+  }
+
+  // Visits the rows, too. `known` may be null, and may have other namespaces.
+  TablePtr read_again(const TablePtr& known, std::string_view ns) {
+    static const std::vector<RowPtr> none;
+    const std::vector<RowPtr>& rows = known == nullptr ? none : known->rows;
+    const auto table = std::make_shared<RowTable>();
+    const store::Revision revision = core_.store.revision();
+    auto next = rows.begin();
+    const auto visit_part = [&](const Entries& entries) {
+      for (const store::EntryPtr& entry : entries) {
+        const std::string_view key = key_of(*entry);
+        if (next != rows.end() && (*next)->key() != key) next = first_row_from(rows, key);
+        prefetch_rows_after(rows, static_cast<std::size_t>(next - rows.begin()));
+        const bool is_known = next != rows.end() && (*next)->key() == key;
+        table->made += table->rows.emplace_back(visit_entry(*entry, is_known ? *next++ : nullptr))->is_made;
+      }
+      return true;
+    };
+    // The store's index of labels does not help here: after many changes, renewing it takes longer than this
+    // scan.
+    if (reader_.unfiltered_scan(kind_, ns, visit_part, nullptr)) {
+      table->revision = revision;
+    } else if (known != nullptr && !table->rows.empty()) {  // the next run can still use the later rows
+      const std::string prefix = ns.empty() ? "" : std::string(ns) + "/";
+      for (next = std::ranges::upper_bound(rows, table->rows.back()->key(), {}, &CachedRow::key);
+           next != rows.end() && (*next)->key().starts_with(prefix); ++next)
+        table->made += table->rows.emplace_back(*next)->is_made;
+    }
+    return table;
+  }
+
+  // Returns the row to keep. `row` may be null, or belong to another version of the object.
+  RowPtr visit_entry(const store::Entry& entry, RowPtr row) {
+    if (row == nullptr || row->revision != entry.mod_revision) row = new_row(entry, selection_.everything());
+    if (!is_selected(entry, *row)) return row;
+    if (!row->is_made && may_make_row()) {
+      const RowPtr unmade = std::exchange(row, new_row(entry, /*is_wanted=*/true));
+      for (std::size_t i = 0; i < row->verdicts.size(); ++i) row->verdicts[i] = unmade->verdicts[i].load();
+    }
+    if (row->is_made) visit_(*row);
+    return row;
+  }
+
+  bool is_selected(const store::Entry& entry, const CachedRow& row) {
+    if (selection_.everything()) return true;
+    std::atomic<std::uint32_t>& place = row.verdicts[hash_ % row.verdicts.size()];
+    const std::uint32_t mark = (static_cast<std::uint32_t>(hash_ >> 32) | 2) & ~1U;
+    std::uint32_t verdict = place.load(std::memory_order_relaxed);
+    if ((verdict & ~1U) != mark) {
+      if (reader_.is_out_of_time()) return false;
+      verdict = mark | selection_.selects(*kind_.resource, *kind_.strategy, entry);
+      place.store(verdict, std::memory_order_relaxed);
+      ++work_;
+    }
+    return (verdict & 1) != 0;
+  }
+
+  bool may_make_row() { return made_ < kRowsOfRun && !reader_.is_out_of_time(); }
+
+  RowPtr new_row(const store::Entry& entry, bool is_wanted) {
+    const auto row = std::make_shared<CachedRow>();
+    row->revision = entry.mod_revision;
+    row->text = key_of(entry);
+    row->key_size = static_cast<std::uint32_t>(row->text.size());
+    if (is_wanted && may_make_row()) {
+      maker_.fill(entry, *row);
+      ++made_;
+      ++work_;
+    }
+    return row;
+  }
+
+  std::string_view key_of(const store::Entry& entry) const { return entry.key.substr(prefix_size_); }
+
+  Reader& reader_;
+  const Kind& kind_;
+  const Selection& selection_;
+  const std::uint64_t hash_;
+  const std::function<void(const CachedRow&)>& visit_;
+  Core& core_ = reader_.unfiltered_call().core;
+  const std::size_t prefix_size_ = key_prefix(*kind_.resource, "").size();
+  RowMaker maker_{kind_};
+  std::size_t made_ = 0, work_ = 0;  // the work is the number of new rows and verdicts
+  bool has_progress_ = false;        // the cache has kept some of the work
+  RowOwners owners_;
+};
 
 }  // namespace
 
@@ -176,68 +395,17 @@ std::string_view CachedRow::cell(std::size_t column) const {
   return std::string_view(text).substr(place[0], place[1]);
 }
 
-api::ApiResult<void> visit_rows(Reader& reader, const Kind& kind, std::string_view ns,
-                                const RowSelectors& selectors,
-                                const std::function<void(const store::EntryPtr&, const CachedRow&)>& visit) {
+api::ApiResult<RowOwners> visit_rows(Reader& reader, const Kind& kind, std::string_view ns,
+                                     const RowSelectors& selectors,
+                                     const std::function<void(const CachedRow&)>& visit) {
   COX_ASSIGN_OR_RETURN(const Selection selection,
                        Selection::parse(*kind.resource, selectors.labels, selectors.fields));
-  const std::uint64_t hash =
-      hash_text(std::to_string(selectors.labels.size()) + " " + selectors.labels + selectors.fields);
-  bool has_progress = false;
-  const auto is_selected = [&, everything = selection.everything()](const store::Entry& entry,
-                                                                    CachedRow& row) {
-    if (everything) return true;
-    std::uint32_t& verdict = row.verdicts[hash % row.verdicts.size()];
-    const std::uint32_t mark = (static_cast<std::uint32_t>(hash >> 32) | 2) & ~1U;
-    if ((verdict & ~1U) != mark) {
-      if (reader.is_out_of_time()) return false;
-      verdict = mark | selection.selects(*kind.resource, *kind.strategy, entry);
-      has_progress = true;
-    }
-    return (verdict & 1) != 0;
-  };
-  Core& core = reader.unfiltered_call().core;  // only rows of the entries that the reader gives are used
-  const std::size_t prefix = key_prefix(*kind.resource, "").size();
-  const std::int64_t now_ms = core.clock.now_ms();
-  std::shared_ptr<KindRows> cache;
-  RowMaker maker(kind);
-  constexpr std::size_t kLargeObjectBytes = 32 << 10;
-  std::size_t made = 0;
-  const auto visit_part = [&](const Entries& entries) {
-    if (cache == nullptr) cache = rows_of_kind(core, kind);
-    std::unique_lock lock(cache->mutex);
-    auto at = cache->rows.lower_bound(entries[0]->key.substr(prefix));
-    for (const store::EntryPtr& entry : entries) {
-      const std::string_view key = entry->key.substr(prefix);
-      if (at == cache->rows.end() || at->first != key) at = cache->rows.try_emplace(std::string(key)).first;
-      CachedRow& row = (at++)->second;
-      if (row.revision != entry->mod_revision) row = {.revision = entry->mod_revision};
-      row.used_ms = now_ms;
-      if (!is_selected(*entry, row)) continue;
-      if (row.text.empty()) {
-        if (made == kRowsOfRun || reader.is_out_of_time()) return false;
-        ++made;
-        has_progress = true;
-        if (entry->value.size() >= kLargeObjectBytes) {  // the views of other namespaces must not wait for it
-          CachedRow filled = row;
-          lock.unlock();
-          maker.fill(*entry, filled);
-          lock.lock();
-          visit(entry, cache->rows[std::string(key)] = std::move(filled));
-          at = cache->rows.end();
-          continue;
-        }
-        maker.fill(*entry, row);
-      }
-      visit(entry, row);
-    }
-    return true;
-  };
-  // The store's index of labels does not help here: after many changes, renewing it takes longer than this
-  // scan.
-  reader.scan(kind, ns, visit_part);
-  if (made == kRowsOfRun || (has_progress && reader.is_out_of_time())) reader.run_again();
-  return {};
+  return RowVisit(reader, kind, selection, selectors, visit).run(ns);
+}
+
+store::EntryPtr entry_of_row(Reader& reader, const Kind& kind, std::string_view key) {
+  const KeyParts parts = split_key(key);
+  return reader.unfiltered_get(kind, parts.ns, parts.name);
 }
 
 }  // namespace coxswain::registry::insight

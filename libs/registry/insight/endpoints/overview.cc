@@ -11,7 +11,7 @@ struct RankedObject {
   Level level;
   std::size_t place;  // among the objects of its kind and level
   const Kind* kind;
-  store::EntryPtr entry;
+  std::string key;
 };
 
 // The kinds take turns within a level, so that a thousand failing pods do not hide one failing node.
@@ -26,8 +26,10 @@ json::Array describe_objects(Reader& reader, const std::vector<RankedObject>& ob
   json::Array out;
   for (const RankedObject& one : objects) {
     if (reader.is_out_of_time()) break;
-    const json::Value object = served_object(*one.kind, *one.entry);
-    json::Value& item = out.emplace_back(reference_to(*one.kind, *one.entry));
+    const store::EntryPtr entry = entry_of_row(reader, *one.kind, one.key);
+    if (entry == nullptr) continue;
+    const json::Value object = served_object(*one.kind, *entry);
+    json::Value& item = out.emplace_back(reference_to(*one.kind, *entry));
     item.set("health", describe_health(health_of(object)));
     if (name_of_kind(*one.kind) != "nodes") continue;
     for (const char* resource : {"cpu", "memory", "pods"})
@@ -53,13 +55,13 @@ api::ApiResult<json::Value> answer_overview(const Request& request) {
     } else {
       LevelCounts levels;
       std::size_t count = 0;
-      const auto add = [&](const store::EntryPtr& entry, const CachedRow& row) {
+      const auto add = [&](const CachedRow& row) {
         const auto place = static_cast<std::size_t>(levels.counts[static_cast<std::size_t>(row.level)]);
         levels.add(row.level);
         ++count;
         if (row.level >= Level::kProgressing && place < most_problems)
-          problems.push_back({row.level, place, kind, entry});
-        if (is_node && place < most_nodes) nodes.push_back({row.level, place, kind, entry});
+          problems.push_back({row.level, place, kind, std::string(row.key())});
+        if (is_node && place < most_nodes) nodes.push_back({row.level, place, kind, std::string(row.key())});
       };
       COX_RETURN_IF_ERROR(visit_rows(reader, *kind, ns, {}, add));
       summary.set("count", count);

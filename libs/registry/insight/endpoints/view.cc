@@ -3,7 +3,6 @@
 
 #include "libs/api/rules/row_order.h"
 #include "libs/common/base/strings.h"
-#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/insight/row_cache.h"
@@ -47,23 +46,8 @@ api::ApiResult<ViewOptions> view_options(const Query& query, const Kind& kind) {
   return options;
 }
 
-// Many short texts in one block of memory.
-struct PackedTexts {
-  void add(std::string_view text) {
-    bytes += text;
-    ends.push_back(bytes.size());
-  }
-  std::string_view at(std::size_t i) const {
-    return std::string_view(bytes).substr(ends[i], ends[i + 1] - ends[i]);
-  }
-  std::size_t size() const { return ends.size() - 1; }
-
-  std::string bytes;
-  std::vector<std::size_t> ends = {0};
-};
-
 struct MatchedRows {
-  void add(std::string_view key, const CachedRow& row, const ViewOptions& options) {
+  void add(const CachedRow& row, const ViewOptions& options) {
     ++total;
     for (const std::string& word : options.words) {
       if (find_ignoring_case(row.searched_text(), word) == std::string_view::npos) return;
@@ -71,26 +55,24 @@ struct MatchedRows {
     levels.add(row.level);
     const auto level = static_cast<std::size_t>(row.level);
     if ((options.levels >> level & 1) == 0) return;
-    keys.add(key);
-    if (options.column) cells.add(row.cell(*options.column));
-    if (options.by_health) cells.add(std::string_view("3210").substr(level, 1));
+    rows.push_back(&row);
+    if (options.column) cells.push_back(row.cell(*options.column));
+    if (options.by_health) cells.push_back(std::string_view("3210").substr(level, 1));
   }
 
   std::vector<std::size_t> window(const ViewOptions& options) const {
-    if (options.column || options.by_health) {
-      std::vector<std::string_view> column(cells.size());
-      for (std::size_t i = 0; i < column.size(); ++i) column[i] = cells.at(i);
-      return api::sorted_window(column, options.descending, options.offset, options.limit);
-    }
+    if (options.column || options.by_health)
+      return api::sorted_window(cells, options.descending, options.offset, options.limit);
     std::vector<std::size_t> indexes;
-    for (std::size_t i = options.offset; i < keys.size() && indexes.size() < options.limit; ++i)
-      indexes.push_back(options.descending ? keys.size() - 1 - i : i);
+    for (std::size_t i = options.offset; i < rows.size() && indexes.size() < options.limit; ++i)
+      indexes.push_back(options.descending ? rows.size() - 1 - i : i);
     return indexes;
   }
 
   std::size_t total = 0;
   LevelCounts levels;  // before the filter by health
-  PackedTexts keys, cells;
+  std::vector<const CachedRow*> rows;
+  std::vector<std::string_view> cells;  // of the sorted column
 };
 
 json::Value view_row(const Kind& kind, const store::Entry& entry, std::int64_t now_unix_ms) {
@@ -108,27 +90,23 @@ api::ApiResult<json::Value> answer_view(const Request& request) {
   const Query& query = request.query;
   COX_ASSIGN_OR_RETURN(const Kind* kind, reader.kind_named(query.text("kind")));
   COX_ASSIGN_OR_RETURN(const ViewOptions options, view_options(query, *kind));
-  const std::size_t prefix = key_prefix(*kind->resource, "").size() - 1;
   MatchedRows matched;
   const RowSelectors selectors{query.text("labelSelector"), query.text("fieldSelector")};
-  const auto add = [&](const store::EntryPtr& entry, const CachedRow& row) {
-    matched.add(entry->key.substr(prefix), row, options);
-  };
-  COX_RETURN_IF_ERROR(visit_rows(reader, *kind, query.text("namespace"), selectors, add));
+  const auto add = [&](const CachedRow& row) { matched.add(row, options); };
+  COX_ASSIGN_OR_RETURN(const RowOwners owners,
+                       visit_rows(reader, *kind, query.text("namespace"), selectors, add));
   json::Array rows;
   std::size_t bytes = 0;
   for (const std::size_t index : matched.window(options)) {
     constexpr std::size_t kMostBytes = 4 << 20;
     if (bytes > kMostBytes) reader.note_cut();
     if (bytes > kMostBytes || reader.is_out_of_time()) break;
-    // Reading the window again is faster than holding all entries. An object may be gone by now.
-    const KeyParts key = split_key(matched.keys.at(index));
-    if (const store::EntryPtr entry = reader.unfiltered_get(*kind, key.ns, key.name))
+    if (const store::EntryPtr entry = entry_of_row(reader, *kind, matched.rows[index]->key()))
       bytes += json::write(rows.emplace_back(view_row(*kind, *entry, request.now_unix_ms))).size();
   }
   json::Value answer = describe_kind(*kind);
   answer.set("total", matched.total);
-  answer.set("matched", matched.keys.size());
+  answer.set("matched", matched.rows.size());
   answer.set("health", matched.levels.to_json());
   answer.set("columnDefinitions", table_column_definitions(*kind->resource));
   answer.set("rows", std::move(rows));
