@@ -53,16 +53,16 @@ struct Http2ClientSession::Callbacks : http2::CallbacksOf<Http2ClientSession> {
   static int on_closed(nghttp2_session*, StreamId stream, std::uint32_t, void* owner) {
     return run(owner, [&](Http2ClientSession& self) {
       if (stream % 2 == 0) return;  // a push, which the server may send until it has read our settings
-      self.unsent_bodies_.erase(stream);
+      self.open_streams_.erase(stream);
       self.events_.push_back({Event::Type::kClosed, stream});
     });
   }
 
   static ssize_t read_body(nghttp2_session*, StreamId stream, std::uint8_t* to, std::size_t most,
                            std::uint32_t* flags, nghttp2_data_source*, void* owner) {
-    auto& bodies = static_cast<Http2ClientSession*>(owner)->unsent_bodies_;
-    const auto found = bodies.find(stream);
-    if (found == bodies.end()) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;  // it was cancelled
+    auto& streams = static_cast<Http2ClientSession*>(owner)->open_streams_;
+    const auto found = streams.find(stream);
+    if (found == streams.end()) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;  // it was cancelled
     std::string_view& body = found->second;
     const std::size_t size = body.copy(reinterpret_cast<char*>(to), most);
     body.remove_prefix(size);
@@ -108,7 +108,7 @@ std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Heade
                                                                      std::string_view body) {
   // Refuses a request above the server's stream limit. nghttp2 would queue it until another stream ends, and
   // a watch lasts for minutes.
-  if (unsent_bodies_.size() >= most_streams()) return std::nullopt;
+  if (open_streams_.size() >= most_streams()) return std::nullopt;
   std::vector<nghttp2_nv> block;
   block.reserve(fields.size());
   for (const auto& [name, value] : fields) block.push_back(http2::field_of(name, value));
@@ -117,12 +117,12 @@ std::optional<Http2ClientSession::StreamId> Http2ClientSession::open(const Heade
                                                  body.empty() ? nullptr : &provider, nullptr);
   check(stream);
   if (stream < 0) return std::nullopt;
-  unsent_bodies_.emplace(stream, body);
+  open_streams_.emplace(stream, body);
   return stream;
 }
 
 void Http2ClientSession::cancel(StreamId stream) {
-  if (unsent_bodies_.erase(stream) != 0 && !is_broken_)
+  if (open_streams_.erase(stream) != 0 && !is_broken_)
     check(nghttp2_submit_rst_stream(session_, NGHTTP2_FLAG_NONE, stream, NGHTTP2_CANCEL));
 }
 

@@ -61,7 +61,7 @@ class Http2ClientSession {
   nghttp2_session* const session_;
   bool is_broken_;  // nghttp2 has reported a fatal error, and may not be called again
   bool has_settings_ = false;
-  std::map<StreamId, std::string_view> unsent_bodies_;  // of all streams that are not closed or cancelled
+  std::map<StreamId, std::string_view> open_streams_;  // each with the unsent part of its body
   std::size_t header_bytes_ = 0;
   Event head_;  // the header block that is being received
   std::vector<Event> events_;

@@ -11,6 +11,10 @@ namespace coxswain::http {
 namespace {
 
 constexpr std::size_t kCallsPerConnection = 100;  // RFC 9113 asks servers to allow at least this many
+// Go's servers accept 1 MiB of unread bodies on a connection. With more, the handlers that wait could keep
+// those that run from getting their bodies.
+constexpr std::size_t kSharedBodyBytes = 512 << 10;
+constexpr std::size_t kMostIdleBytes = 8 << 20;  // the rest of abandoned answers may still arrive
 constexpr int kReadsPerTurn = 16;
 
 Headers fields_of(const ClientRequest& request, const ClientOptions& options) {
@@ -36,8 +40,10 @@ Error cancelled() { return make_error(ErrorCode::kCancelled, "cancelled"); }
 Http2Connection::Http2Connection(CallLoop& loop, ClientOptions server, Rules rules)
     : loop_(loop), server_(std::move(server)), rules_(std::move(rules)) {}
 
-bool Http2Connection::has_room() const {
-  return !closed_.stop_requested() && calls_.size() < std::min(kCallsPerConnection, session_.most_streams());
+bool Http2Connection::has_room(const ClientRequest& request) const {
+  return !closed_.stop_requested() && !may_hang_ &&
+         calls_.size() < std::min(kCallsPerConnection, session_.most_streams()) &&
+         (calls_.empty() || body_bytes_ + request.body.size() <= kSharedBodyBytes);
 }
 
 void Http2Connection::add(Call call) {
@@ -45,13 +51,14 @@ void Http2Connection::add(Call call) {
   check_times_at(call.until_ms);
   send_later();  // no callback may run inside this function
   OpenCall open{std::move(call)};
+  open.received_before = received_bytes_;
   if (open.stop.stop_possible()) {
     const CallLoop::Task cancel = step([this, id] { finish(id, cancelled()); });
     open.on_stop = std::make_unique<std::stop_callback<CallLoop::Task>>(
         open.stop, [&loop = loop_, cancel] { loop.post(cancel); });
   }
   unsent_calls_.push_back(id);
-  calls_.emplace(id, std::move(open));
+  body_bytes_ += calls_.emplace(id, std::move(open)).first->second.request.body.size();
   self_ = shared_from_this();
   idle_until_ms_ = kNever;
 }
@@ -99,6 +106,7 @@ void Http2Connection::receive() {
     if (outcome == Tunnel::Outcome::kEnd)
       return lose(tunnel_->failure().empty() ? "the server closed it" : tunnel_->failure());
     has_received_ = true;
+    received_bytes_ += input_.size();
     session_.feed(input_);
     handle_events();
   }
@@ -210,8 +218,10 @@ void Http2Connection::check_times() {
   const std::int64_t now_ms = system_clock().now_ms();
   for (auto next = calls_.begin(); next != calls_.end();) {
     const CallId id = next->first;
-    if (next->second.until_ms <= now_ms)
+    if (next->second.until_ms <= now_ms) {
+      may_hang_ |= next->second.received_before == received_bytes_;
       finish(id, make_error(ErrorCode::kDeadlineExceeded, "no answer from " + server_.base_url + " in time"));
+    }
     next = calls_.upper_bound(id);
   }
   std::int64_t due_ms = kNever;
@@ -223,7 +233,9 @@ void Http2Connection::check_times() {
 void Http2Connection::rest_or_close() {
   const std::int64_t now_ms = system_clock().now_ms();
   idle_until_ms_ = std::min(idle_until_ms_, now_ms + rules_.idle_ms);
-  if (idle_until_ms_ <= now_ms || !has_answered_ || !has_room()) return close(cancelled());
+  if (idle_until_ms_ <= now_ms || !has_answered_ || !has_room({}) ||
+      received_bytes_ - received_at_last_call_ > kMostIdleBytes)
+    return close(cancelled());
   check_times_at(idle_until_ms_);
 }
 
@@ -232,6 +244,8 @@ Http2Connection::OpenCall Http2Connection::take_call(CallId id) {
   session_.cancel(calls_.at(id).stream);
   OpenCall call = std::move(calls_.extract(id).mapped());
   streams_.erase(call.stream);
+  body_bytes_ -= call.request.body.size();
+  received_at_last_call_ = received_bytes_;
   call.on_stop.reset();
   return call;
 }

@@ -48,7 +48,7 @@ class Http2Connection : public std::enable_shared_from_this<Http2Connection> {
   void start(std::unique_ptr<Tunnel> tunnel);
 
   const ClientOptions& server() const { return server_; }
-  bool has_room() const;
+  bool has_room(const ClientRequest& request) const;
   // Works like AsyncClient::begin(). Call check_text() first.
   void add(Call call);
   void close(const Error& error);  // the open calls get this error
@@ -57,6 +57,7 @@ class Http2Connection : public std::enable_shared_from_this<Http2Connection> {
   using CallId = std::uint64_t;
   struct OpenCall : Call {
     Http2ClientSession::StreamId stream = 0;  // 0: the request has not been sent
+    std::size_t received_before = 0;          // received_bytes_ when the call was added
     ClientResponse response{};
     std::unique_ptr<std::stop_callback<CallLoop::Task>> on_stop{};
   };
@@ -93,6 +94,9 @@ class Http2Connection : public std::enable_shared_from_this<Http2Connection> {
   bool has_received_ = false;           // bytes have arrived since the last check for silence
   bool has_pinged_ = false;             // that check has sent a ping
   bool has_answered_ = false;           // the server has answered a call
+  bool may_hang_ = false;               // a call has timed out, and no byte has arrived since its beginning
+  std::size_t received_bytes_ = 0, received_at_last_call_ = 0;
+  std::size_t body_bytes_ = 0;  // of the open calls
   std::int64_t next_check_ms_ = kNever, idle_until_ms_ = kNever;
   CallId last_call_ = 0;
   std::map<CallId, OpenCall> calls_;

@@ -7,6 +7,7 @@
 #include <future>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/clock.h"
 #include "libs/http/test_peer.h"
 
 namespace coxswain::http::http2_connection_test {
@@ -63,14 +64,15 @@ struct Fixture {
   }
 
   // The result is the body or the error.
-  std::future<std::string> call(const std::string& body) {
+  std::future<std::string> call(const std::string& body, std::int64_t timeout_ms = 60'000) {
     const auto outcome = std::make_shared<std::promise<std::string>>();
     loop.post([=, this] {
       connection->add({{.method = "POST", .target = "/", .body = body},
                        nullptr,
                        [outcome](const Result<ClientResponse>& result) {
                          outcome->set_value(result.ok() ? result->body : result.error().message);
-                       }});
+                       },
+                       system_clock().now_ms() + timeout_ms});
       if (!std::exchange(is_started, true)) connection->start(std::make_unique<PlainTunnel>(sockets[0]));
     });
     return outcome->get_future();
@@ -82,6 +84,12 @@ struct Fixture {
     server.receive_until("first");
     server.send(answer(1));
     REQUIRE(first.get() == "ok");
+  }
+
+  bool has_room(std::size_t body_bytes) {
+    std::promise<bool> result;
+    loop.post([&] { result.set_value(connection->has_room({.body = std::string(body_bytes, 'x')})); });
+    return result.get_future().get();
   }
 
   bool is_closed() const {
@@ -153,6 +161,41 @@ TEST_CASE("HTTP/2 connection: it is closed when it is idle for too long, or can 
   f.answer_first_call();
   if (reason != "idle") f.server.send(reason == "no streams" ? settings(0) : go_away(1));
   CHECK(f.is_closed());
+}
+
+TEST_CASE("HTTP/2 connection: it takes no more calls after its server was silent for a whole call") {
+  Fixture f;
+  f.answer_first_call();
+  auto patient = f.call("patient");
+  CHECK_THAT(f.call("second", 20).get(), Catch::StartsWith("no answer from"));
+  CHECK_FALSE(f.has_room(0));
+  f.server.send(answer(3));
+  CHECK(patient.get() == "ok");
+  CHECK(f.is_closed());
+}
+
+TEST_CASE("HTTP/2 connection: large bodies do not share it") {
+  Fixture f;
+  f.answer_first_call();
+  CHECK(f.has_room(3 << 20));
+  auto large = f.call("start" + std::string(400 << 10, 'x'));
+  CHECK(f.has_room(100 << 10));
+  CHECK_FALSE(f.has_room(200 << 10));
+  f.server.receive_until("start");
+  f.server.send(answer(3));
+  large.get();
+  f.call("small");
+  CHECK(f.has_room(500 << 10));
+}
+
+TEST_CASE("HTTP/2 connection: a server cannot keep it busy without calls") {
+  Fixture f;
+  f.answer_first_call();
+  std::string unknown_frames;
+  while (unknown_frames.size() < (1 << 20)) unknown_frames += frame(99, 0, 0, std::string(100, 'x'));
+  int sent = 0;
+  while (sent < 20 && f.server.send(unknown_frames)) ++sent;
+  CHECK(sent < 20);
 }
 
 }  // namespace coxswain::http::http2_connection_test

@@ -70,7 +70,7 @@ class KeptConnections::Impl {
 
   void begin(ClientOptions server, Protocols offered, Http2Connection::Call call) {
     server.connect_timeout_ms = 0;  // each call has only its own deadline, also when it is repeated
-    if (const auto shared = shared_with_room(server)) return shared->add(std::move(call));
+    if (const auto shared = shared_with_room(server, call.request)) return shared->add(std::move(call));
     check_times_at(call.until_ms);
     const std::optional<Id> kept = take_idle(server);
     if (!kept) return open(std::move(server), offered, Call(std::move(call)), /*repeats=*/false);
@@ -104,11 +104,12 @@ class KeptConnections::Impl {
     bool takes_calls = true;
   };
 
-  std::shared_ptr<Http2Connection> shared_with_room(const ClientOptions& server) const {
+  std::shared_ptr<Http2Connection> shared_with_room(const ClientOptions& server,
+                                                    const ClientRequest& request) const {
     for (const Shared& known : shared_) {
       if (!known.takes_calls) continue;
       auto connection = known.connection.lock();
-      if (connection != nullptr && connection->has_room() && connection->server() == server)
+      if (connection != nullptr && connection->has_room(request) && connection->server() == server)
         return connection;
     }
     return nullptr;
@@ -117,22 +118,25 @@ class KeptConnections::Impl {
   // The calls of a burst each open a connection. All but one of these are closed here. A repeated call keeps
   // its connection to itself, and closes it afterwards, so that failing calls leave no connections behind.
   void share(Id id, Connection& opened) {
-    std::shared_ptr<Http2Connection> shared = opened.repeats_call ? nullptr : shared_with_room(opened.server);
+    Call& call = *opened.call;
+    std::shared_ptr<Http2Connection> shared =
+        opened.repeats_call ? nullptr : shared_with_room(opened.server, call.request);
     if (shared == nullptr) {
-      const auto repeat = [this, server = opened.server](Http2Connection::Call call) {
-        check_times_at(call.until_ms);
-        open(server, Protocols::kHttp1AndHttp2, Call(std::move(call)), /*repeats=*/true);
+      const auto repeat = [this, server = opened.server](Http2Connection::Call failed) {
+        check_times_at(failed.until_ms);
+        open(server, Protocols::kHttp1AndHttp2, Call(std::move(failed)), /*repeats=*/true);
       };
+      std::erase_if(shared_, [](const Shared& known) { return known.connection.expired(); });
       const Http2Connection::Rules kept{
-          .idle_ms = limits_.idle_ms, .repeat = repeat, .repeats_after_loss = true};
+          .idle_ms = shared_.size() < limits_.idle_connections ? limits_.idle_ms : 0,
+          .repeat = repeat,
+          .repeats_after_loss = true};
       shared = std::make_shared<Http2Connection>(loop_, opened.server,
                                                  opened.repeats_call ? Http2Connection::Rules() : kept);
-      std::erase_if(shared_, [](const Shared& known) { return known.connection.expired(); });
       shared_.push_back({shared, !opened.repeats_call});
       shared->start(std::move(opened.tunnel));
     }
     // If add() throws, the call must still be here to get the error.
-    Call& call = *opened.call;
     shared->add({std::move(call.request), call.on_data, call.on_done, call.until_ms});
     remove(id);
   }

@@ -15,7 +15,7 @@ namespace coxswain::http {
 class KeptConnections {
  public:
   struct Limits {
-    std::size_t idle_connections = 64;  // with HTTP/1.1, of all servers together
+    std::size_t idle_connections = 64;  // of all servers together, for each version of HTTP
     std::int64_t idle_ms = 90'000;
   };
 

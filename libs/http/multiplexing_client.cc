@@ -34,7 +34,7 @@ class MultiplexingClient final : public AsyncClient {
              std::stop_token stop) override {
     std::shared_ptr<Http2Connection> connection;
     if (request.method == "GET" && request.body.empty() && check_text(request, options_.bearer_token).ok())
-      contain("thread for a connection", [&] { connection = connection_with_room(loop); });
+      contain("thread for a connection", [&] { connection = connection_with_room(loop, request); });
     if (connection == nullptr)
       return http1_->begin(loop, std::move(request), std::move(on_data), std::move(on_done), std::move(stop));
     const std::int64_t until_ms =
@@ -44,12 +44,13 @@ class MultiplexingClient final : public AsyncClient {
 
  private:
   // A connection closes itself when its last call has ended, so it never outlives its loop.
-  std::shared_ptr<Http2Connection> connection_with_room(CallLoop& loop) {
+  std::shared_ptr<Http2Connection> connection_with_room(CallLoop& loop, const ClientRequest& request) {
     const std::lock_guard lock(mutex_);
     std::erase_if(connections_, [](const auto& known) { return known.second.expired(); });
     for (const auto& [its_loop, weak] : connections_) {
       if (its_loop != &loop) continue;
-      if (auto connection = weak.lock(); connection != nullptr && connection->has_room()) return connection;
+      if (auto connection = weak.lock(); connection != nullptr && connection->has_room(request))
+        return connection;
     }
     // A GET can be repeated. With HTTP/1.1, it either succeeds or reports the actual error.
     const auto use_http1 = [&loop, http1 = http1_](Http2Connection::Call call) {

@@ -122,9 +122,11 @@ using RowPtr = std::shared_ptr<const CachedRow>;
 // The objects of one kind in one namespace, or in all. A request makes a new table from the previous one, so
 // it reads and makes rows without a lock.
 struct RowTable {
-  std::vector<RowPtr> rows;      // in the order of their keys
-  store::Revision revision = 0;  // the rows have all changes up to this revision; 0: some objects are missing
-  std::size_t made = 0;          // how many rows are made
+  std::vector<RowPtr> rows;  // in the order of their keys
+  // The rows have all changes up to this revision; 0: some objects are missing. A request that finds no
+  // change advances it.
+  mutable std::atomic<store::Revision> revision = 0;
+  std::size_t made = 0;  // how many rows are made
 };
 using TablePtr = std::shared_ptr<const RowTable>;
 
@@ -251,11 +253,15 @@ class RowVisit {
     if (!selection_.everything() || previous->revision == 0 || rows.size() < kRowsForChanges ||
         previous->made < rows.size() || name_of_kind(kind_) == "secrets")
       return nullptr;
-    const auto table = std::make_shared<RowTable>();
-    table->revision = previous->revision;
-    const std::optional<Changes> changes = read_changes(ns, rows.size() / 4, table->revision);
+    store::Revision revision = previous->revision;
+    const std::optional<Changes> changes = read_changes(ns, rows.size() / 4, revision);
     if (!changes) return nullptr;
-    if (table->revision == previous->revision) return previous;
+    if (changes->empty()) {
+      previous->revision = revision;
+      return previous;
+    }
+    const auto table = std::make_shared<RowTable>();
+    table->revision = revision;
     table->rows.reserve(rows.size() + changes->size());
     auto next = rows.begin();
     const auto copy_until = [&](auto end) {

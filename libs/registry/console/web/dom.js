@@ -65,5 +65,8 @@ addEventListener('keydown', event => {
   action();
 });
 
-// Resolves when the next frame has been drawn. Work that can wait for it does not delay what the user is waiting for.
-export const afterFrame = () => new Promise(done => requestAnimationFrame(() => setTimeout(done)));
+// Resolves when the result of `work` has been drawn, but after 300 ms at the latest. Less urgent work waits for that.
+export const afterDrawing = work => new Promise(done => {
+  setTimeout(done, 300);
+  work.then(() => requestAnimationFrame(() => setTimeout(done)));
+});

@@ -22,15 +22,18 @@ void keep_worst(std::vector<RankedObject>& objects, std::size_t limit) {
   if (objects.size() > limit) objects.resize(limit);
 }
 
-json::Array describe_objects(Reader& reader, const std::vector<RankedObject>& objects) {
+// Leaves out the objects that are gone by now, or whose level has fallen below `least`.
+json::Array describe_objects(Reader& reader, const std::vector<RankedObject>& objects, Level least) {
   json::Array out;
   for (const RankedObject& one : objects) {
     if (reader.is_out_of_time()) break;
     const store::EntryPtr entry = entry_of_row(reader, *one.kind, one.key);
     if (entry == nullptr) continue;
     const json::Value object = served_object(*one.kind, *entry);
+    const Health health = health_of(object);
+    if (health.level < least) continue;
     json::Value& item = out.emplace_back(reference_to(*one.kind, *entry));
-    item.set("health", describe_health(health_of(object)));
+    item.set("health", describe_health(health));
     if (name_of_kind(*one.kind) != "nodes") continue;
     for (const char* resource : {"cpu", "memory", "pods"})
       item["allocatable"].set(resource, object.get_string_path({"status", "allocatable", resource}));
@@ -73,8 +76,8 @@ api::ApiResult<json::Value> answer_overview(const Request& request) {
   keep_worst(nodes, most_nodes);
   json::Value answer;
   answer.set("kinds", std::move(kinds));
-  answer.set("problems", describe_objects(reader, problems));
-  answer.set("nodes", describe_objects(reader, nodes));
+  answer.set("problems", describe_objects(reader, problems, Level::kProgressing));
+  answer.set("nodes", describe_objects(reader, nodes, Level::kNone));
   return answer;
 }
 

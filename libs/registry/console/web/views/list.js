@@ -1,6 +1,6 @@
 // The table of any kind. The server sorts, filters and counts; the page holds only the rows around the visible ones.
 import {insight, may} from '../api.js';
-import {afterFrame, h, onKeys, put, update} from '../dom.js';
+import {afterDrawing, h, onKeys, put, update} from '../dom.js';
 import {count, textOf} from '../format.js';
 import {hasPods, kindNamed} from '../kinds.js';
 import {poll} from '../poll.js';
@@ -170,7 +170,7 @@ export default async function (place, {parts, query: state, signal, setTitle}) {
     table.chosen = -1;
     announces = true;
     isAddressOld = true;
-    rows.now().then(afterFrame).then(saveAddress);
+    afterDrawing(rows.now()).then(saveAddress);
   }
 
   // A new address keeps the browser busy. So it is set after the rows are drawn, or before an input that may leave the page.
@@ -192,6 +192,6 @@ export default async function (place, {parts, query: state, signal, setTitle}) {
   });
   signal.addEventListener('abort', () => lastPlace = {address: listHref(kind.id, state), top: table.element.scrollTop, chosen: table.chosen});
   onKeys(signal, {...table.keys(), '/': () => filter.focus()});
-  await rows.first.then(afterFrame);
+  await afterDrawing(rows.first);
   create.hidden = !await may('create', {kind, namespace: kind.namespaced ? namespace || 'default' : ''}).catch(() => false);
 }

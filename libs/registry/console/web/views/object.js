@@ -1,7 +1,7 @@
 // One object: its title, what the user may do with it, and its tabs. A tab is one file in tabs/.
 import {permittedActions} from '../actions.js';
 import {insight, may, request} from '../api.js';
-import {afterFrame, h, onKeys, put, update} from '../dom.js';
+import {afterDrawing, h, onKeys, put, update} from '../dom.js';
 import {hasPods, kindNamed, kinds, pathOf, queryOf} from '../kinds.js';
 import {poll} from '../poll.js';
 import {href, listHref, objectHref} from '../routes.js';
@@ -47,7 +47,7 @@ export default async function (place, context) {
   });
 
   // The tree reads all objects of the namespace, so the facts of the summary come first.
-  if (tab.name === 'summary') await mounted.then(afterFrame);
+  if (tab.name === 'summary') await afterDrawing(mounted);
   if (signal.aborted) return;
   const tree = poll(signal, 2000, async signal => {
     const answer = await insight('tree', {...queryOf(target), children: 8}, signal), {level, reason} = answer.root.health;

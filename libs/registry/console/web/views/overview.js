@@ -1,6 +1,6 @@
 // The first page: what is there, what is wrong, and what has changed.
 import {absent, insight, request} from '../api.js';
-import {afterFrame, h, put, update} from '../dom.js';
+import {afterDrawing, h, put, update} from '../dom.js';
 import {authorOf, count, counted, quantity} from '../format.js';
 import {kinds} from '../kinds.js';
 import {poll} from '../poll.js';
@@ -60,15 +60,15 @@ export default async function (place, {signal, setTitle}) {
     drawNodes();
   }, alert.show);
 
-  await overview.first.then(afterFrame);
+  await afterDrawing(overview.first);
 
   // Each node is asked by its name, because a list would make the server ask all kubelets.
-  poll(signal, 10_000, async signal => {
+  overview.first.then(() => poll(signal, 10_000, async signal => {
     usages.clear();
     await Promise.all(shownNodes.map(({name}) => request('/apis/metrics.k8s.io/v1beta1/nodes/' + encodeURIComponent(name), {signal})
       .then(metrics => usages.set(name, metrics.usage), () => {})));
     drawNodes();
-  });
+  }));
 
   poll(signal, 5000, async signal => {
     const answer = await insight('changes', {namespace, limit: 40}, signal).catch(absent);
