@@ -75,7 +75,7 @@ def test_static_tokens_can_be_revoked_without_a_restart(s):
     equal(who(s, "canary-"), None, "a part of a token")
     for audiences in ([], ["vault"]):
         review = created(s, "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": "canary-2", "audiences": audiences}})
-        equal(review["status"]["authenticated"], not audiences, f"the token is valid for {audiences}")
+        equal(review["status"].get("authenticated", False), not audiences, f"the token is valid for {audiences}")
     (s.home / "tokens").write_text("canary-2,bob,\n")
     wait_until("the token is revoked", 30, lambda: not who(s, "canary-1") and who(s, "canary-2"), 0.1)
     with open(s.home / "tokens", "a") as file:

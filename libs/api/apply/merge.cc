@@ -159,6 +159,7 @@ class ListMerge {
  public:
   ListMerge(const Shape& shape, const json::Value& wanted, json::Value& live)
       : inner_(shape.element()),
+        keys_(shape.keys()),
         wanted_(wanted.as_array()),
         live_(live.as_array()),
         wanted_at_(live_.size(), kNone),
@@ -205,10 +206,17 @@ class ListMerge {
   void take_wanted() {
     const std::size_t l = live_at_[taken_];
     out_.push_back(l < kSeveral ? std::move(live_[l]) : json::Value());
-    merge_value(inner_, wanted_[taken_++], out_.back());
+    const json::Value& wanted = wanted_[taken_++];
+    merge_value(inner_, wanted, out_.back());
+    // A key that is null or empty must stay. Without it, the element would have the name of its default.
+    for (const std::string_view key : keys_) {
+      if (const json::Value* value = wanted.find(key); value != nullptr && out_.back().find(key) == nullptr)
+        out_.back().set(key, *value);
+    }
   }
 
   const Shape inner_;
+  const std::vector<std::string_view> keys_;
   const json::Array& wanted_;
   json::Array& live_;
   std::vector<std::size_t> wanted_at_;  // the index of each live element in the wanted list

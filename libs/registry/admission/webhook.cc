@@ -74,6 +74,29 @@ std::optional<std::string> patch_text(const json::Value& response) {
   return text;
 }
 
+// Go cannot decode a response whose fields have other types. So the call has failed, and has not denied the
+// request.
+Result<void> check_types(const json::Value& response) {
+  constexpr std::pair<const char*, json::Type> kFields[] = {{"allowed", json::Type::kBool},
+                                                            {"status", json::Type::kObject},
+                                                            {"warnings", json::Type::kArray},
+                                                            {"auditAnnotations", json::Type::kObject}};
+  for (const auto& [name, type] : kFields) {
+    if (const json::Value* value = response.find(name);
+        value != nullptr && !value->is_null() && value->type() != type)
+      return invalid_answer(std::string("response.") + name + " must be of the type " +
+                            json::to_string(type));
+  }
+  return {};
+}
+
+// Kubernetes drops a warning that has a control character.
+bool is_shown_warning(const json::Value& warning) {
+  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
+  return warning.is_string() && !warning.as_string().empty() &&
+         std::ranges::none_of(warning.as_string(), is_control);
+}
+
 // Checks the rules for responses that AdmissionReview v1 has in addition to those of v1beta1.
 Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json::Value& review,
                       const json::Value& response) {
@@ -244,11 +267,12 @@ Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& r
                                     const std::string& uid, const json::Value& review) {
   const json::Value* response = json::object_at(review, "response");
   if (response == nullptr) return invalid_answer("webhook response was absent");
+  COX_RETURN_IF_ERROR(check_types(*response));
   if (review_version == "v1") COX_RETURN_IF_ERROR(check_v1(webhook, uid, review, *response));
   WebhookVerdict verdict;
   for (const json::Value& warning : json::list_at(*response, "warnings")) {
     if (verdict.warnings.size() == kMostWarnings) break;
-    if (warning.is_string() && !warning.as_string().empty())
+    if (is_shown_warning(warning))
       verdict.warnings.emplace_back(utf8_start(warning.as_string(), kMostWarningBytes));
   }
   if (!response->get_bool("allowed")) {

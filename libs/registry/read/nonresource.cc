@@ -37,17 +37,20 @@ void respond_version(const CallPtr& call) {
   const std::string_view own = std::string_view(kVersion).substr(1);  // strips the "v"
   const std::string version = std::string(kKubernetesVersion) + "+coxswain." + std::string(own);
   respond_json(call, 200,
-               json::Value::object({{"major", kKubernetesRelease.substr(0, 1)},
-                                    {"minor", kKubernetesRelease.substr(2)},
-                                    {"emulationMajor", kKubernetesRelease.substr(0, 1)},
-                                    {"emulationMinor", kKubernetesRelease.substr(2)},
-                                    {"gitVersion", version},
-                                    {"gitCommit", ""},
-                                    {"gitTreeState", "clean"},
-                                    {"buildDate", ""},
-                                    {"goVersion", ""},
-                                    {"compiler", "g++"},
-                                    {"platform", "linux/amd64"}}));
+               json::Value::object(
+                   {{"major", kKubernetesRelease.substr(0, 1)},
+                    {"minor", kKubernetesRelease.substr(2)},
+                    {"emulationMajor", kKubernetesRelease.substr(0, 1)},
+                    {"emulationMinor", kKubernetesRelease.substr(2)},
+                    {"minCompatibilityMajor", kKubernetesRelease.substr(0, 1)},
+                    {"minCompatibilityMinor", std::to_string(*parse_int64(kKubernetesRelease.substr(2)) - 1)},
+                    {"gitVersion", version},
+                    {"gitCommit", ""},
+                    {"gitTreeState", "clean"},
+                    {"buildDate", ""},
+                    {"goVersion", ""},
+                    {"compiler", "g++"},
+                    {"platform", "linux/amd64"}}));
 }
 
 std::string metrics_text(const Core& core) {

@@ -86,9 +86,8 @@ ShownWrite::ShownWrite(Attempt& attempt, bool is_mutating) : attempt_(attempt) {
                        : operation.action == Action::kUpdate ? "UPDATE"
                                                              : "DELETE";
   request_.dry_run = operation.dry_run;
-  // Validating plugins see the grace period that applies, also if the client has named none.
-  if (!is_mutating && operation.action == Action::kDelete &&
-      attempt.strategy().grace_period_seconds != nullptr) {
+  // Plugins see the grace period that applies, also if the client has named none.
+  if (operation.action == Action::kDelete && attempt.strategy().grace_period_seconds != nullptr) {
     request_.options = [given = std::move(request_.options), &operation] {
       json::Value options = given();
       if (const json::Value* seconds = operation.object.find_path({"metadata", "deletionGracePeriodSeconds"}))

@@ -102,11 +102,7 @@ void handle(const CallPtr& call) {
   api::ApiResult<std::string> container = choose_container(*call, *pod);
   if (!container.ok()) return respond_status(call, container.error());
   const std::string node_name = pod->get_string_path({"spec", "nodeName"});
-  if (node_name.empty()) {  // an unscheduled pod has an empty log, as in Kubernetes
-    http::Response response;
-    response.headers.emplace_back("Content-Type", "text/plain");
-    return respond_raw(call, std::move(response));
-  }
+  if (node_name.empty()) return respond_raw(call, {.status = 204});  // the pod is not scheduled
   api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, node_name);
   if (!kubelet.ok()) return respond_status(call, kubelet.error());
   UserPlaces::Place place = take_place_for_stream(*call);

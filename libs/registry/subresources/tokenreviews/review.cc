@@ -31,7 +31,8 @@ void handle(const CallPtr& call) {
   const std::string token = review->get_string_path({"spec", "token"});
   if (token.empty())
     return respond_status(call, api::bad_request("token is required for TokenReview in authentication"));
-  json::Value status = json::Value::object({{"authenticated", false}, {"error", "invalid bearer token"}});
+  json::Value status =
+      json::Value::object({{"user", json::Value::object()}, {"error", "invalid bearer token"}});
   const api::ApiResult<TokenUser> known = user_of_token(call->core, token, audiences);
   if (!known.ok() && known.error().code != 401) return respond_status(call, known.error());
   if (known.ok()) {
