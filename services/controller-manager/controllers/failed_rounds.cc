@@ -17,6 +17,35 @@ bool failed(const PodView& pod) {
   return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.finished();
 }
 
+// A node may delete its own pods, and never end them. So pods count as failed if more of one owner are
+// terminating on a node than Kubernetes runs there by default.
+std::vector<PodPointer> failed_pods(const std::vector<PodPointer>& pods) {
+  constexpr std::size_t kMostTerminating = 110;
+  TextViewMap<std::size_t> terminating;  // by node
+  for (const auto& pod : pods) {
+    if (pod->metadata.deleting && !pod->node.empty()) ++terminating[pod->node];
+  }
+  std::vector<PodPointer> out;
+  for (const auto& pod : pods) {
+    if (failed(*pod) || (pod->metadata.deleting && terminating[pod->node] > kMostTerminating))
+      out.push_back(pod);
+  }
+  return out;
+}
+
+FailedRounds add_rounds(FailedRounds before, const std::vector<PodPointer>& failures) {
+  for (const auto& pod : failures) before.push_back(pod->metadata.created_ms);
+  std::sort(before.begin(), before.end(), std::greater<>());
+  FailedRounds rounds;
+  std::int64_t last = 0;
+  for (const std::int64_t made : before) {
+    if (rounds.size() == kMaxRounds || (!rounds.empty() && last - made > 2 * kLongestFailureWaitMs)) break;
+    if (rounds.empty() || last - made >= kFirstFailureWaitMs) rounds.push_back(made);
+    last = made;
+  }
+  return rounds;
+}
+
 // Users choose the names of pods and of their nodes, so an owner could collect any number of FailedPlaces
 // entries.
 void forget_older_half(FailedPlaces& places) {
@@ -30,18 +59,7 @@ void forget_older_half(FailedPlaces& places) {
 }  // namespace
 
 FailedRounds remember_failures(FailedRounds before, const std::vector<PodPointer>& pods) {
-  for (const auto& pod : pods) {
-    if (failed(*pod)) before.push_back(pod->metadata.created_ms);
-  }
-  std::sort(before.begin(), before.end(), std::greater<>());
-  FailedRounds rounds;
-  std::int64_t last = 0;
-  for (const std::int64_t made : before) {
-    if (rounds.size() == kMaxRounds || (!rounds.empty() && last - made > 2 * kLongestFailureWaitMs)) break;
-    if (rounds.empty() || last - made >= kFirstFailureWaitMs) rounds.push_back(made);
-    last = made;
-  }
-  return rounds;
+  return add_rounds(std::move(before), failed_pods(pods));
 }
 
 std::int64_t no_pods_before(const FailedRounds& rounds) {
@@ -53,12 +71,10 @@ std::int64_t no_pods_before(const FailedRounds& rounds) {
 
 void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& pods) {
   std::map<std::string, std::vector<PodPointer>> now;
-  for (const auto& pod : pods) {
-    if (failed(*pod)) now[place_(*pod)].push_back(pod);
-  }
+  for (const auto& pod : failed_pods(pods)) now[place_(*pod)].push_back(pod);
   for (const auto& [name, failures] : now) {
     FailedRounds& rounds = owners_[owner][name];
-    rounds = remember_failures(rounds, failures);
+    rounds = add_rounds(rounds, failures);
   }
   if (!now.empty() && owners_[owner].size() > kMostPlaces) forget_older_half(owners_[owner]);
 }

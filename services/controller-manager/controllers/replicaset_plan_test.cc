@@ -122,6 +122,24 @@ TEST_CASE("a ReplicaSet whose pods are all refused creates only a few hundred po
   CHECK(pods.size() <= 20 * 20);
 }
 
+TEST_CASE("a node that deletes its pods, and never ends them, gets only a few hundred per hour") {
+  ReplicaSet set;
+  set.spec.replicas = 3;
+  std::vector<PodPointer> pods;
+  for (std::int64_t second = 0; second < 3600 && pods.size() < 1000; ++second) {
+    const std::int64_t now = kNow + second * 1000;
+    for (int i = plan_replicaset(set, pods, {}, now, {}).create; i > 0; --i) {
+      auto pod = std::make_shared<PodView>();
+      pod->node = "hostile";
+      pod->metadata.deleting = true;
+      pod->metadata.created_ms = now;
+      pods.push_back(pod);
+    }
+  }
+  CHECK(pods.size() > 110);
+  CHECK(pods.size() < 200);
+}
+
 TEST_CASE("a ReplicaSet whose pods are evicted at once creates only a few hundred pods per hour") {
   ReplicaSet set;
   set.spec.replicas = 20;
