@@ -1,7 +1,10 @@
 #include "services/kubelet/runtime/docker/docker_client.h"
 
+#include <poll.h>
+
 #include <algorithm>
 
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 
@@ -119,18 +122,39 @@ Result<void> DockerClient::stream(http::ClientRequest request,
   return {};
 }
 
-Result<std::unique_ptr<http::Tunnel>> DockerClient::open(http::ClientRequest request) const {
+Result<std::unique_ptr<http::Tunnel>> DockerClient::open(http::ClientRequest request,
+                                                         std::stop_token stop) const {
   request.headers.insert(request.headers.end(), {{"Connection", "Upgrade"}, {"Upgrade", "tcp"}});
   std::unique_ptr<http::Tunnel> tunnel;
   auto answer =
       ask(std::move(request), [&](const http::ClientRequest& versioned) -> Result<http::ClientResponse> {
-        COX_ASSIGN_OR_RETURN(http::TunnelAnswer opened, http::open_tunnel(engine_at(socket_), versioned));
+        COX_ASSIGN_OR_RETURN(http::TunnelAnswer opened,
+                             http::open_tunnel(engine_at(socket_), versioned, stop));
         tunnel = std::move(opened.tunnel);
         return std::move(opened.response);
       });
   if (!answer.ok()) return unreachable(std::move(answer).error());
   if (tunnel == nullptr) return to_error(answer->status, answer->body);
   return tunnel;
+}
+
+Result<void> DockerClient::run_without_input(http::ClientRequest request,
+                                             const std::function<bool(std::string_view)>& sink,
+                                             std::stop_token stop) const {
+  constexpr std::int64_t kStopCheckMs = 200;
+  const std::int64_t until_ms = system_clock().now_ms() + request.timeout_ms;
+  COX_ASSIGN_OR_RETURN(const auto engine, open(std::move(request), stop));
+  engine->end_writing();
+  while (!stop.stop_requested()) {
+    std::string bytes;
+    const http::Tunnel::Outcome outcome = engine->read(bytes);
+    if (outcome == http::Tunnel::Outcome::kEnd || (!bytes.empty() && !sink(bytes))) return {};
+    const std::int64_t left_ms = until_ms - system_clock().now_ms();
+    if (left_ms <= 0) return make_error(ErrorCode::kDeadlineExceeded, "the command did not end in time");
+    pollfd wait{engine->fd(), POLLIN, 0};
+    if (bytes.empty()) ::poll(&wait, 1, static_cast<int>(std::min(left_ms, kStopCheckMs)));
+  }
+  return make_error(ErrorCode::kCancelled, "cancelled");
 }
 
 }  // namespace coxswain::kubelet

@@ -38,7 +38,11 @@ class DockerClient {
   Result<void> stream(http::ClientRequest request, const std::function<bool(std::string_view)>& sink,
                       std::stop_token stop = {}) const;
   // Opens a bidirectional stream. `request.target` omits the API version.
-  Result<std::unique_ptr<http::Tunnel>> open(http::ClientRequest request) const;
+  Result<std::unique_ptr<http::Tunnel>> open(http::ClientRequest request, std::stop_token stop = {}) const;
+  // Like stream(), for a request that open() takes. The Engine reads the end of the input at once.
+  Result<void> run_without_input(http::ClientRequest request,
+                                 const std::function<bool(std::string_view)>& sink,
+                                 std::stop_token stop) const;
 
  private:
   using Send = std::function<Result<http::ClientResponse>(const http::ClientRequest& request)>;

@@ -276,8 +276,8 @@ class DockerRuntime : public Runtime {
       out.output += bytes.substr(0, kExecOutputBytes - std::min(kExecOutputBytes, out.output.size()));
       return true;
     };
-    auto ran = client_.stream(
-        request, [&](std::string_view bytes) { return demux.feed(bytes, take); }, stop);
+    auto ran = client_.run_without_input(
+        std::move(request), [&](std::string_view bytes) { return demux.feed(bytes, take); }, stop);
     if (!ran.ok()) {
       const ErrorCode code = ran.error().code;  // other errors come from the Engine, before the start
       if (code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kCancelled ||
@@ -295,6 +295,7 @@ class DockerRuntime : public Runtime {
     COX_RETURN_IF_ERROR(cover_before_command(id));
     std::string exec_id;
     COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
+    if (!client.wanted().input && !client.wanted().terminal) engine->end_writing();  // see make_command()
     COX_RETURN_IF_ERROR(
         pass_streams(*engine, client, client.wanted().terminal, resizer(client_, "/exec/" + exec_id)));
     Result<int> code = exit_code(exec_id);
@@ -572,10 +573,11 @@ class DockerRuntime : public Runtime {
     return {};
   }
 
-  // Returns the id of the command, which has not begun yet.
+  // Returns the id of the command, which has not begun yet. Without an input or a terminal, it would get the
+  // node's /dev/null, whose owner and mode a program of root can change. So its input is an empty pipe.
   Result<std::string> make_command(const std::string& container, const std::vector<std::string>& command,
                                    const ProcessStreams::Wanted& wanted) const {
-    const json::Value body = json::Value::object({{"AttachStdin", wanted.input},
+    const json::Value body = json::Value::object({{"AttachStdin", wanted.input || !wanted.terminal},
                                                   {"AttachStdout", wanted.output},
                                                   {"AttachStderr", wanted.errors},
                                                   {"Tty", wanted.terminal},

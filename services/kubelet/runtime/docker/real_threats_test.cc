@@ -68,6 +68,23 @@ TEST_CASE("only a privileged container can read the interrupts and change the se
   CHECK(masked_paths(node.root.string()).back() == counters.string());
 }
 
+// These commands would change nothing even if they were allowed.
+TEST_CASE("root in a container cannot change the modes of files that the whole node shares", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  const auto id = node.runtime->create(container(node, {"sleep", "1000"}));
+  REQUIRE(id.ok());
+  REQUIRE(node.runtime->start(*id).ok());
+  const auto run = [&](const char* script) {
+    return node.runtime->exec(*id, {"sh", "-c", script}, 60'000).value().output;
+  };
+  CHECK(run("cat; [ -p /proc/self/fd/0 ] && echo pipe") == "pipe\n");
+  CHECK_THAT(run("busybox chmod 444 /proc/meminfo; cat /proc/meminfo"),
+             Catch::Contains("Read-only file system") && Catch::Contains("MemTotal"));
+}
+
 TEST_CASE("with cgroup v1, the sockets of a container have a limit from its start", "[docker]") {
   const char* socket = socket_path();
   if (!socket || !std::filesystem::exists("/sys/fs/cgroup/memory")) return;

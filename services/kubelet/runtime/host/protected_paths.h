@@ -7,6 +7,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -30,8 +32,26 @@ inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/s
 
 // Unlike in Kubernetes, /proc/pressure is among them. The kernel closes the triggers that programs write
 // there so slowly that a container with thousands of them takes minutes to end.
+//
+// So are all other entries that describe the machine. If root in a container changes the mode of
+// /proc/meminfo, the kernel keeps it for every later container. Only AppArmor would prevent that.
 inline std::vector<std::string> read_only_paths() {
-  return {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/pressure", "/proc/sys", "/proc/sysrq-trigger"};
+  std::vector<std::string> out = {"/proc/bus",      "/proc/fs",  "/proc/irq",
+                                  "/proc/pressure", "/proc/sys", "/proc/sysrq-trigger"};
+  static const std::vector<std::string> others = [&out] {
+    std::vector<std::string> found;
+    const std::vector<std::string> masked = masked_paths();
+    std::error_code ec;
+    for (std::filesystem::directory_iterator at("/proc", ec); !ec && at != end(at); at.increment(ec)) {
+      const std::string path = at->path();
+      if (!parse_uint64(at->path().filename().native()) && !at->is_symlink(ec) &&
+          !std::ranges::contains(out, path) && !std::ranges::contains(masked, path))
+        found.push_back(path);
+    }
+    return found;
+  }();
+  out.append_range(others);
+  return out;
 }
 
 }  // namespace coxswain::kubelet
