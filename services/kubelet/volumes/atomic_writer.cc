@@ -1,16 +1,18 @@
 #include "services/kubelet/volumes/atomic_writer.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <set>
 #include <vector>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"
 
@@ -32,44 +34,68 @@ bool is_safe(const std::string& path) {
 
 std::string first_part(const std::string& path) { return path.substr(0, path.find('/')); }
 
-bool same_as_published(const std::string& folder, const VolumeFiles& files) {
-  const fs::path data = fs::path(folder) / "..data";
-  std::error_code ec;
-  if (!fs::exists(data, ec)) return false;
-  std::size_t count = 0;
-  for (auto it = fs::recursive_directory_iterator(fs::canonical(data, ec), ec); !ec && it != fs::end(it);
-       it.increment(ec)) {
-    if (it->is_regular_file(ec)) ++count;
-  }
-  if (ec || count != files.size()) return false;
-  for (const auto& [path, file] : files) {
-    struct stat st {};
-    if (::stat((data / path).c_str(), &st) != 0 || (st.st_mode & 07777) != static_cast<mode_t>(file.mode) ||
-        static_cast<std::size_t>(st.st_size) != file.content->size())
-      return false;
-    // A program of the pod may hold a lease on the file. Then it counts as changed, and all files are
-    // replaced.
-    const auto text = read_file_at_once(data / path, file.content->size() + 1);
-    if (!text.ok() || *text != *file.content) return false;
-  }
-  return true;
+// The pod must never be able to write into its volume. But if a fault of the runtime lets it, no link that it
+// plants may lead the kubelet elsewhere. So everything below the volume's folder is opened by this function.
+Descriptor open_below(const Descriptor& folder, const std::string& path, int flags) {
+  return open_inside(folder.get(), path, flags, Inside::kSameMount);
 }
 
-Result<void> write_files(const fs::path& folder, const VolumeFiles& files, std::int64_t group) {
+std::string path_of(const Descriptor& file) { return "/proc/self/fd/" + std::to_string(file.get()); }
+
+bool is_published(const Descriptor& generation, const std::string& path, const VolumeFile& file) {
+  const Descriptor found = open_below(generation, path, O_PATH);
+  struct stat st {};
+  if (!found || ::fstat(found.get(), &st) != 0 || st.st_mode != (S_IFREG | static_cast<mode_t>(file.mode)) ||
+      static_cast<std::size_t>(st.st_size) != file.content->size())
+    return false;
+  // A program of the pod may hold a lease on the file. Then it counts as changed, and all files are replaced.
+  const auto text = read_file_at_once(path_of(found), file.content->size() + 1);
+  return text.ok() && *text == *file.content;
+}
+
+bool same_as_published(const Descriptor& volume, const VolumeFiles& files) {
+  std::error_code ec;
+  const fs::path current = fs::read_symlink(path_of(volume) + "/..data", ec);
+  const Descriptor generation = ec ? Descriptor() : open_below(volume, current, O_PATH | O_DIRECTORY);
+  if (!generation) return false;
+  std::size_t count = 0;
+  for (auto it = fs::recursive_directory_iterator(path_of(generation), ec);
+       !ec && it != fs::end(it) && count <= files.size(); it.increment(ec)) {
+    if (it->is_symlink(ec) || it->is_regular_file(ec)) ++count;
+  }
+  return !ec && count == files.size() && std::ranges::all_of(files, [&](const auto& one) {
+    return is_published(generation, one.first, one.second);
+  });
+}
+
+// Sets errno and returns false on failure.
+bool write_file(const Descriptor& generation, const std::string& path, const VolumeFile& file,
+                std::int64_t group) {
+  const std::vector<std::string> parts = split(path, '/');
+  Descriptor parent = open_below(generation, ".", O_PATH | O_DIRECTORY);
+  for (std::size_t i = 0; i + 1 < parts.size() && parent; ++i) {
+    if (::mkdirat(parent.get(), parts[i].c_str(), 0777) != 0 && errno != EEXIST) return false;
+    parent = open_below(parent, parts[i], O_PATH | O_DIRECTORY);
+  }
+  if (!parent) return false;
+  const Descriptor out = open_below(parent, parts.back(), O_WRONLY | O_CREAT | O_EXCL);
+  if (!out) return false;
+  for (std::string_view rest = *file.content; !rest.empty();) {
+    const ssize_t written = ::write(out.get(), rest.data(), rest.size());
+    if (written < 0 && errno != EINTR) return false;
+    rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
+  }
+  return ((group < 0 && file.user < 0) ||
+          ::fchown(out.get(), static_cast<uid_t>(file.user), static_cast<gid_t>(group)) == 0) &&
+         ::fchmod(out.get(), static_cast<mode_t>(file.mode)) == 0;
+}
+
+Result<void> write_files(const Descriptor& volume, const fs::path& fresh, const VolumeFiles& files,
+                         std::int64_t group) {
+  const Descriptor generation = open_below(volume, fresh.filename(), O_RDONLY | O_DIRECTORY);
+  if (!generation || ::fchmod(generation.get(), 0755) != 0) return io_error("cannot open", fresh);
   for (const auto& [path, file] : files) {
-    const fs::path target = folder / path;
-    std::error_code ec;
-    fs::create_directories(target.parent_path(), ec);
-    std::ofstream out(target, std::ios::binary | std::ios::trunc);
-    out << *file.content;
-    out.close();
-    if (!out) return io_error("cannot write", target.string());
-    if ((group >= 0 || file.user >= 0) &&
-        ::chown(target.c_str(), static_cast<uid_t>(file.user), static_cast<gid_t>(group)) != 0) {
-      return io_error("cannot set the owner of", target.string());
-    }
-    if (::chmod(target.c_str(), static_cast<mode_t>(file.mode)) != 0)
-      return io_error("cannot chmod", target.string());
+    if (!write_file(generation, path, file, group)) return io_error("cannot write", fresh / path);
   }
   return {};
 }
@@ -121,7 +147,9 @@ Result<bool> write_atomically(const std::string& folder, const VolumeFiles& file
   std::error_code ec;
   fs::create_directories(folder, ec);
   if (ec) return make_error(ErrorCode::kIo, "cannot make " + folder + ": " + ec.message());
-  if (same_as_published(folder, wanted)) {
+  const Descriptor volume(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  if (!volume) return io_error("cannot open", folder);
+  if (same_as_published(volume, wanted)) {
     COX_RETURN_IF_ERROR(link_parts(folder, wanted));  // the writer may have died right after its swap
     sweep(folder);
     return false;
@@ -130,8 +158,7 @@ Result<bool> write_atomically(const std::string& folder, const VolumeFiles& file
   sweep(folder);  // a failed swap leaves its files, and a subPath can make a folder named ..data_tmp
   std::string fresh = folder + "/..data_XXXXXX";
   if (!::mkdtemp(fresh.data())) return io_error("cannot make a folder in", folder);
-  ::chmod(fresh.c_str(), 0755);
-  if (auto written = write_files(fresh, wanted, group); !written.ok()) {
+  if (auto written = write_files(volume, fresh, wanted, group); !written.ok()) {
     (void)remove_tree(fresh);
     return std::move(written).error();
   }

@@ -5,9 +5,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <thread>
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -117,4 +119,47 @@ TEST_CASE("a folder that a subPath has made at ..data_tmp does not stop the swap
   folder.write({{"a", {"2", 0644}}});
   CHECK(folder.read("a") == "2");
   CHECK(folder.generations() == 1);
+}
+
+TEST_CASE("a link that a pod plants during an update leads the kubelet nowhere") {
+  const Folder folder;
+  const fs::path host = folder.root / "host";
+  fs::create_directory(host);
+  const std::string last = GENERATE("zz", "zz/file");
+  VolumeFiles files = {{last, {"chosen by the pod", 0644}}};
+  for (int i = 0; i < 1000; ++i) files.emplace("f" + std::to_string(i), VolumeFile("x", 0644));
+  bool was_in_time = false;
+  for (int attempt = 0; attempt < 100 && !was_in_time; ++attempt) {
+    folder.write({{"a", {"1", 0644}}});
+    const fs::path old = fs::read_symlink(folder.path / "..data");
+    std::atomic<bool> is_over = false;
+    std::jthread pod([&] {
+      while (!is_over && !was_in_time) {
+        std::error_code ec;
+        for (const auto& entry : fs::directory_iterator(folder.path, ec)) {
+          const std::string name = entry.path().filename();
+          if (name.starts_with("..data_") && name != old && name != "..data_tmp")
+            was_in_time |=
+                ::symlink((last == "zz" ? host / "file" : host).c_str(), (entry.path() / "zz").c_str()) == 0;
+        }
+      }
+    });
+    const bool is_written = write_atomically(folder.path.string(), files, -1).ok();
+    is_over = true;
+    pod.join();
+    CHECK(is_written != was_in_time);
+  }
+  CHECK(was_in_time);
+  CHECK(fs::is_empty(host));
+}
+
+TEST_CASE("a file of the host does not count as published") {
+  const Folder folder;
+  const VolumeFiles files = {{"a", {"guessed", 0644}}};
+  folder.write(files);
+  const fs::path generation = folder.path / fs::read_symlink(folder.path / "..data");
+  const fs::path moved = GENERATE(false, true) ? generation : generation / "a";
+  fs::rename(moved, folder.root / "host");
+  fs::create_symlink(folder.root / "host", moved);
+  CHECK(folder.write(files));
 }

@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -107,6 +108,16 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
     (void)unmount(point);
     return error;
   }
+  return {};
+}
+
+Result<void> make_read_only(const std::string& point) {
+  constexpr unsigned long kKept = MS_NOSUID | MS_NODEV | MS_NOEXEC;  // statvfs() uses the same bits
+  struct statvfs seen {};
+  if (::statvfs(point.c_str(), &seen) != 0 ||
+      ::mount(nullptr, point.c_str(), nullptr, MS_REMOUNT | MS_BIND | MS_RDONLY | (seen.f_flag & kKept),
+              nullptr) != 0)
+    return io_error("cannot make " + point + " read-only");
   return {};
 }
 

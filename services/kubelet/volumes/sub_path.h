@@ -19,6 +19,9 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
                             const std::string& propagation, const std::function<Result<void>()>& may_create,
                             const SourceCheck& may_mount);
 
+// Makes the mount at `point` read-only. Mounts that are bound from it are read-only from their start.
+Result<void> make_read_only(const std::string& point);
+
 // Creates the folder `relative` in `volume` if that path is missing and `may_create` succeeds.
 Result<void> make_nested_point(const std::string& volume, const std::string& relative,
                                const std::function<Result<void>()>& may_create);

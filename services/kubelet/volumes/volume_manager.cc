@@ -408,6 +408,29 @@ Result<void> VolumeManager::make_nested_points(const std::string& uid, const std
   return {};
 }
 
+// runc 1.1 makes a mount read-only by its path, and a symlink can lead it to another mount. So the runtime
+// gets the kubelet's own files through a mount that is read-only already. It is released like a subPath.
+Result<void> VolumeManager::bind_read_only(const SubPathSources::Owner& owner, std::vector<Mount>& mounts,
+                                           const std::vector<bool>& is_projected) {
+  const auto may_mount = [&](const Descriptor& folder, const Descriptor& source) {
+    return sub_path_sources_.add(owner, folder, source);
+  };
+  const std::string start = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container + "/volume.";
+  std::map<std::string, std::string> points;  // by source
+  for (std::size_t i = 0; i < mounts.size(); ++i) {
+    if (!is_projected[i]) continue;
+    const auto [known, is_new] = points.try_emplace(mounts[i].source, start + std::to_string(i));
+    const auto& [source, point] = *known;
+    if (is_new) {
+      COX_RETURN_IF_ERROR(mount_sub_path(source, ".", point, "", nullptr, may_mount));
+      COX_RETURN_IF_ERROR(make_read_only(point));
+    }
+    mounts[i].source = point;
+    mounts[i].propagation.clear();  // nothing is ever mounted below these files on the host
+  }
+  return {};
+}
+
 Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::Container& container,
                                                  const Environment& environment) {
   std::vector<Mount> out;
@@ -458,12 +481,14 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
       };
       COX_RETURN_IF_ERROR(
           mount_sub_path(mount.source, relative, point, mount.propagation, may_create, may_mount));
+      if (mount.read_only && mount.propagation != "rshared") COX_RETURN_IF_ERROR(make_read_only(point));
       mount.source = point;
     }
     is_projected.push_back(has_files(*volume) && relative.empty());
     out.push_back(std::move(mount));
   }
   COX_RETURN_IF_ERROR(make_nested_points(uid, out, is_projected));
+  COX_RETURN_IF_ERROR(bind_read_only({uid, container.name}, out, is_projected));
   const auto has = [&](const char* target) {
     return std::any_of(out.begin(), out.end(), [&](const Mount& m) { return m.target == target; });
   };

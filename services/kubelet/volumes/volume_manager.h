@@ -83,6 +83,8 @@ class VolumeManager {
                                   const std::vector<bool>& is_projected);
   Result<void> claim_file_bytes(const std::string& uid, std::size_t bytes);
   Result<void> count_missing_sub_path(const std::string& uid);
+  Result<void> bind_read_only(const SubPathSources::Owner& owner, std::vector<Mount>& mounts,
+                              const std::vector<bool>& is_projected);
   void remove_sub_paths(const SubPathSources::Owner& owner);
   bool record_first_use(const std::string& uid, const std::string& folder);
   void forget_pod(const std::string& uid);

@@ -147,6 +147,24 @@ TEST_CASE("volumes: a mount that cannot be made recursively read-only is refused
   }
 }
 
+TEST_CASE("volumes: the runtime gets the kubelet's files through a mount that is read-only already") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Volume volume;
+  volume.name = "data";
+  volume.downwardAPI.emplace();
+  const v1::Pod pod = pod_with(volume);
+  const std::string folder = volumes.pod_dir(pod.metadata.uid) + "/volumes/data";
+  fs::create_directories(folder + "/part");
+  const v1::Container app = container("data", GENERATE("", "part"));
+  const std::string source = volumes.mounts(pod, app, {}).value().at(0).source;
+  CHECK((::mkdir((source + "/planted").c_str(), 0755) != 0 && errno == EROFS));
+  CHECK(::mkdir((folder + "/part/new").c_str(), 0755) == 0);
+  volumes.release_sub_paths(pod.metadata.uid, app.name);
+  CHECK(mounts_below(disk.root()).value().empty());
+}
+
 TEST_CASE("volumes: a local PersistentVolume gets the fsGroup, and one with a hostPath is created") {
   NEEDS_MOUNTS();
   const Disk disk;
