@@ -145,9 +145,13 @@ std::optional<Rejection> too_many_ports(const PodRoom& room, const std::map<std:
                                            ": use a Service, or hostNetwork");
 }
 
-// Counts the host mounts for the pod's volumes. Volumes that are plain folders need no mount.
+// Counts the host mounts for the pod's volumes. Volumes that are plain folders need no mount. But a
+// container gets the kubelet's own files through a further mount, which stays until it has started.
 std::size_t mounts_of(const v1::Pod& pod) {
   std::size_t out = 0;
+  std::set<std::string_view> with_files;
+  for (const v1::Volume& v : pod.spec.volumes)
+    if (v.configMap || v.secret || v.downwardAPI || v.projected) with_files.insert(v.name);
   for (const v1::Volume& v : pod.spec.volumes)
     if (v.secret || v.projected || v.image || v.persistentVolumeClaim || v.ephemeral ||
         (v.emptyDir && v.emptyDir->medium == "Memory"))
@@ -155,7 +159,7 @@ std::size_t mounts_of(const v1::Pod& pod) {
   for (const auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
     for (const v1::Container& container : *containers)
       for (const v1::VolumeMount& mount : container.volumeMounts)
-        if (!mount.subPath.empty() || !mount.subPathExpr.empty()) ++out;
+        if (!mount.subPath.empty() || !mount.subPathExpr.empty() || with_files.contains(mount.name)) ++out;
   return out;
 }
 

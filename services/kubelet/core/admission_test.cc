@@ -332,6 +332,11 @@ TEST_CASE("a node limits its mounts, but pods with few mounts are exempt") {
   }
   for (const char* folder : {R"("emptyDir":{})", R"("configMap":{})", R"("hostPath":{})"})
     CHECK(reason(pod_with_volumes(500, folder)) == "");
+  v1::Pod with_files = pod_with_volumes(33, R"("configMap":{})");
+  v1::Container& reader = with_files.spec.containers.emplace_back();
+  for (const v1::Volume& volume : with_files.spec.volumes)
+    reader.volumeMounts.emplace_back().name = volume.name;
+  CHECK(reason(with_files) == refused);
   v1::Pod pod;
   pod.spec.initContainers.emplace_back().volumeMounts.assign(16,
                                                              parsed<v1::VolumeMount>(R"({"subPath":"a"})"));

@@ -32,7 +32,8 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::size_t kFewFileBytes = 1 << 20;
-constexpr const char* kUnfinished = ".new";  // names of volumes have no dots
+constexpr const char* kUnfinished = ".new";        // names of volumes have no dots
+constexpr const char* kReadOnlyPoint = "volume.";  // among the subPaths, which have numbers as names
 constexpr const char* kLocalVolumes = "/local-volumes";
 
 Error io_error(const std::string& what) {
@@ -412,10 +413,9 @@ Result<void> VolumeManager::make_nested_points(const std::string& uid, const std
 // gets the kubelet's own files through a mount that is read-only already. It is released like a subPath.
 Result<void> VolumeManager::bind_read_only(const SubPathSources::Owner& owner, std::vector<Mount>& mounts,
                                            const std::vector<bool>& is_projected) {
-  const auto may_mount = [&](const Descriptor& folder, const Descriptor& source) {
-    return sub_path_sources_.add(owner, folder, source);
-  };
-  const std::string start = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container + "/volume.";
+  // A pod cannot move these sources, so they need no record.
+  const auto may_mount = [](const Descriptor&, const Descriptor&) { return Result<void>(); };
+  const std::string start = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container + "/" + kReadOnlyPoint;
   std::map<std::string, std::string> points;  // by source
   for (std::size_t i = 0; i < mounts.size(); ++i) {
     if (!is_projected[i]) continue;
@@ -513,10 +513,13 @@ void VolumeManager::release_sub_paths(const std::string& uid, const std::string&
   sub_path_sources_.forget({uid, container});
 }
 
-// Only the pod's worker drops the records of subPath sources, because it may be about to mount one.
+// Only the pod's worker drops the records of subPath sources, because it may be about to mount one. The
+// read-only mounts of whole volumes stay, because a container that was created earlier needs them to start.
 void VolumeManager::remove_sub_paths(const SubPathSources::Owner& owner) {
   const std::string folder = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container;
-  for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);
+  for (const std::string& name : names_in(folder)) {
+    if (!name.starts_with(kReadOnlyPoint)) release_sub_path(folder + "/" + name);
+  }
 }
 
 std::vector<std::string> VolumeManager::remove_long_sub_paths() {

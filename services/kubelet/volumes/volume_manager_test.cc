@@ -159,6 +159,10 @@ TEST_CASE("volumes: the runtime gets the kubelet's files through a mount that is
   fs::create_directories(folder + "/part");
   const v1::Container app = container("data", GENERATE("", "part"));
   const std::string source = volumes.mounts(pod, app, {}).value().at(0).source;
+  if (app.volumeMounts[0].subPath.empty()) {  // a restarted kubelet keeps it for the created container
+    fs::create_directories(disk.root() + "/" + kPodRecords + "/" + pod.metadata.uid);
+    VolumeManager(disk.root()).remove_earlier_sub_paths();
+  }
   CHECK((::mkdir((source + "/planted").c_str(), 0755) != 0 && errno == EROFS));
   CHECK(::mkdir((folder + "/part/new").c_str(), 0755) == 0);
   volumes.release_sub_paths(pod.metadata.uid, app.name);

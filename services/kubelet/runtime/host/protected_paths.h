@@ -38,19 +38,17 @@ inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/s
 inline std::vector<std::string> read_only_paths() {
   std::vector<std::string> out = {"/proc/bus",      "/proc/fs",  "/proc/irq",
                                   "/proc/pressure", "/proc/sys", "/proc/sysrq-trigger"};
-  static const std::vector<std::string> others = [&out] {
-    std::vector<std::string> found;
-    const std::vector<std::string> masked = masked_paths();
-    std::error_code ec;
-    for (std::filesystem::directory_iterator at("/proc", ec); !ec && at != end(at); at.increment(ec)) {
-      const std::string path = at->path();
-      if (!parse_uint64(at->path().filename().native()) && !at->is_symlink(ec) &&
-          !std::ranges::contains(out, path) && !std::ranges::contains(masked, path))
-        found.push_back(path);
-    }
-    return found;
-  }();
-  out.append_range(others);
+  // The files that most programs read are named, in case /proc cannot be listed.
+  out.append_range(
+      split("/proc/cpuinfo /proc/filesystems /proc/loadavg /proc/meminfo /proc/stat /proc/uptime", ' '));
+  const std::vector<std::string> masked = masked_paths();
+  std::error_code ec;
+  for (std::filesystem::directory_iterator at("/proc", ec); !ec && at != end(at); at.increment(ec)) {
+    if (parse_uint64(at->path().filename().native())) break;  // the processes come last
+    const std::string path = at->path();
+    if (!at->is_symlink(ec) && !std::ranges::contains(out, path) && !std::ranges::contains(masked, path))
+      out.push_back(path);
+  }
   return out;
 }
 
