@@ -112,7 +112,7 @@ TEST_CASE("the answers of webhooks are checked") {
       {false, "v1", R"({"uid":"x","allowed":true})", R"(expected response.uid="u", got "x")"},
       {false, "v1beta1", R"({"allowed":true})", "allowed with 0"},
       {false, "v1", R"({"uid":"u"})", R"(400 admission webhook "w" denied the request without explanation)"},
-      {false, "v1", R"({"uid":"u","allowed":"true"})", "400 admission"},
+      {false, "v1", R"({"uid":"u","allowed":"true"})", "response.allowed must be of the type boolean"},
       {false, "v1", R"({"uid":"u","status":{"code":403,"message":"no"}})",
        R"(403 admission webhook "w" denied the request: no)"},
       {false, "v1", R"({"uid":"u","status":{"code":200,"reason":"Why"}})",

@@ -89,7 +89,7 @@ std::vector<Row> rows() {
       {"eviction", "POST", kIn + "/pods/p/eviction", R"({"metadata":{"name":"p"}})", 201, "Success"},
       {"finalize", "PUT", "/api/v1/namespaces/made/finalize", R"({"metadata":{"name":"made"},"spec":{}})",
        200, "\"made\""},
-      {"log", "GET", kIn + "/pods/p/log", "", 200, ""},
+      {"log", "GET", kIn + "/pods/p/log", "", 204, ""},
   };
 }
 
