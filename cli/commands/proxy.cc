@@ -53,7 +53,7 @@ http::Response static_file(int folder, std::string name) {
   struct stat facts;
   if (!file || ::fstat(file.get(), &facts) != 0 || !S_ISREG(facts.st_mode))
     return text_response(404, "404 page not found");
-  Result<std::string> content = read_file("/proc/self/fd/" + std::to_string(file.get()));
+  Result<std::string> content = read_file(path_of_descriptor(file));
   if (!content.ok()) return text_response(403, "Forbidden");
   return {200, {{"Content-Type", content_type_of(name)}}, {http::Chunk::of(*std::move(content))}};
 }

@@ -45,10 +45,6 @@ Error cannot_copy() {
   return make_error(ErrorCode::kIo, std::string("cannot copy the credentials: ") + std::strerror(errno));
 }
 
-std::string path_of_descriptor(const Descriptor& file) {
-  return "/proc/self/fd/" + std::to_string(file.get());
-}
-
 // The copy includes the files that the original names. A daemon that reads half of it misses the last line,
 // current-context, so it keeps its old client and tries again.
 Result<std::string> flatten_kubeconfig(const std::string& path) {

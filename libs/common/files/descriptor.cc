@@ -13,6 +13,19 @@ Descriptor::~Descriptor() {
   if (fd_ >= 0) ::close(fd_);
 }
 
+std::string path_of_descriptor(const Descriptor& file) {
+  return "/proc/self/fd/" + std::to_string(file.get());
+}
+
+bool write_fully(const Descriptor& file, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(file.get(), bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) return false;
+    if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
 Descriptor open_inside(int folder, const std::string& relative, int flags, Inside inside) {
   constexpr int kAttempts = 32;  // retries after EAGAIN, which a concurrent rename causes
   open_how how{};

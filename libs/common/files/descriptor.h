@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace coxswain {
@@ -25,6 +26,12 @@ class Descriptor {
  private:
   int fd_ = -1;
 };
+
+// Returns a path that names exactly this open file, even if a link has taken its place meanwhile.
+std::string path_of_descriptor(const Descriptor& file);
+
+// Writes all bytes to a regular file. On failure, returns false and sets errno.
+bool write_fully(const Descriptor& file, std::string_view bytes);
 
 enum class Inside {
   kFolder,     // links are followed as long as they stay inside of the folder

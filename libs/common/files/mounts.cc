@@ -81,7 +81,7 @@ Result<std::string> true_path(const std::string& folder) {
   if (!opened && errno == ENOENT) return make_error(ErrorCode::kNotFound, "there is no folder " + folder);
   if (!opened) return failed("cannot open " + folder);
   char path[PATH_MAX];
-  const ssize_t n = ::readlink(("/proc/self/fd/" + std::to_string(opened.get())).c_str(), path, sizeof path);
+  const ssize_t n = ::readlink(path_of_descriptor(opened).c_str(), path, sizeof path);
   if (n < 0) return failed("cannot resolve the path " + folder);
   if (n == 0 || n == static_cast<ssize_t>(sizeof path) || path[0] != '/')
     return make_error(ErrorCode::kIo, "cannot resolve the path " + folder);
@@ -108,7 +108,7 @@ Result<std::vector<std::string>> mounts_below(const std::string& folder) {
 bool unmount(const std::string& point) {
   const Descriptor opened(::open(point.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   if (!opened) return false;
-  const std::string same = "/proc/self/fd/" + std::to_string(opened.get());
+  const std::string same = path_of_descriptor(opened);
   return ::mount(nullptr, same.c_str(), nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
          ::umount2(point.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0;
 }

@@ -23,12 +23,7 @@ bool write_whole(const std::string& path, const std::string& bytes, int mode, bo
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0) return false;
   Descriptor file(fd);
-  if (::fchmod(fd, static_cast<mode_t>(mode)) != 0) return false;
-  for (std::size_t at = 0; at < bytes.size();) {
-    const ssize_t n = ::write(fd, bytes.data() + at, bytes.size() - at);
-    if (n < 0) return false;
-    at += static_cast<std::size_t>(n);
-  }
+  if (::fchmod(fd, static_cast<mode_t>(mode)) != 0 || !write_fully(file, bytes)) return false;
   if (synced && ::fsync(fd) != 0) return false;
   return ::close(file.release()) == 0;  // some file systems report a full disk only at close()
 }

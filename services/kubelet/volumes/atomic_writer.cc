@@ -34,13 +34,11 @@ bool is_safe(const std::string& path) {
 
 std::string first_part(const std::string& path) { return path.substr(0, path.find('/')); }
 
-// The pod must never be able to write into its volume. But if a fault of the runtime lets it, no link that it
-// plants may lead the kubelet elsewhere. So everything below the volume's folder is opened by this function.
+// Follows no link. A fault of the runtime may let a pod plant links in its volume, so every file that is read
+// or written here is opened by this function.
 Descriptor open_below(const Descriptor& folder, const std::string& path, int flags) {
   return open_inside(folder.get(), path, flags, Inside::kSameMount);
 }
-
-std::string path_of(const Descriptor& file) { return "/proc/self/fd/" + std::to_string(file.get()); }
 
 bool is_published(const Descriptor& generation, const std::string& path, const VolumeFile& file) {
   const Descriptor found = open_below(generation, path, O_PATH);
@@ -49,17 +47,17 @@ bool is_published(const Descriptor& generation, const std::string& path, const V
       static_cast<std::size_t>(st.st_size) != file.content->size())
     return false;
   // A program of the pod may hold a lease on the file. Then it counts as changed, and all files are replaced.
-  const auto text = read_file_at_once(path_of(found), file.content->size() + 1);
+  const auto text = read_file_at_once(path_of_descriptor(found), file.content->size() + 1);
   return text.ok() && *text == *file.content;
 }
 
 bool same_as_published(const Descriptor& volume, const VolumeFiles& files) {
   std::error_code ec;
-  const fs::path current = fs::read_symlink(path_of(volume) + "/..data", ec);
+  const fs::path current = fs::read_symlink(path_of_descriptor(volume) + "/..data", ec);
   const Descriptor generation = ec ? Descriptor() : open_below(volume, current, O_PATH | O_DIRECTORY);
   if (!generation) return false;
   std::size_t count = 0;
-  for (auto it = fs::recursive_directory_iterator(path_of(generation), ec);
+  for (auto it = fs::recursive_directory_iterator(path_of_descriptor(generation), ec);
        !ec && it != fs::end(it) && count <= files.size(); it.increment(ec)) {
     if (it->is_symlink(ec) || it->is_regular_file(ec)) ++count;
   }
@@ -78,16 +76,12 @@ bool write_file(const Descriptor& generation, const std::string& path, const Vol
     parent = open_below(parent, parts[i], O_PATH | O_DIRECTORY);
   }
   if (!parent) return false;
-  const Descriptor out = open_below(parent, parts.back(), O_WRONLY | O_CREAT | O_EXCL);
-  if (!out) return false;
-  for (std::string_view rest = *file.content; !rest.empty();) {
-    const ssize_t written = ::write(out.get(), rest.data(), rest.size());
-    if (written < 0 && errno != EINTR) return false;
-    rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
-  }
+  Descriptor out = open_below(parent, parts.back(), O_WRONLY | O_CREAT | O_EXCL);
+  if (!out || !write_fully(out, *file.content)) return false;
+  // Some file systems report a full disk only at close().
   return ((group < 0 && file.user < 0) ||
           ::fchown(out.get(), static_cast<uid_t>(file.user), static_cast<gid_t>(group)) == 0) &&
-         ::fchmod(out.get(), static_cast<mode_t>(file.mode)) == 0;
+         ::fchmod(out.get(), static_cast<mode_t>(file.mode)) == 0 && ::close(out.release()) == 0;
 }
 
 Result<void> write_files(const Descriptor& volume, const fs::path& fresh, const VolumeFiles& files,

@@ -21,7 +21,7 @@ void give_tree(const Descriptor& file, gid_t group, bool trust_top, int level) {
   const mode_t bits = S_ISDIR(seen.st_mode) ? 02770 : 0660;
   const bool is_done = seen.st_gid == group && (seen.st_mode & bits) == bits;
   if (is_done && trust_top) return;
-  const std::string path = "/proc/self/fd/" + std::to_string(file.get());
+  const std::string path = path_of_descriptor(file);
   if (S_ISDIR(seen.st_mode) && level < kMostGroupLevels) {
     std::error_code error;
     for (std::filesystem::directory_iterator at(path, error), end; !error && at != end; at.increment(error))

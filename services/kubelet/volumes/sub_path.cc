@@ -98,7 +98,7 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
   if (!found || ::fstat(found.get(), &st) != 0) return io_error("subPath " + relative + " is not usable");
   COX_RETURN_IF_ERROR(may_mount(root, found));
   COX_RETURN_IF_ERROR(make_point(point, S_ISDIR(st.st_mode)));
-  const std::string source = "/proc/self/fd/" + std::to_string(found.get());
+  const std::string source = path_of_descriptor(found);
   if (::mount(source.c_str(), point.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
     return io_error("cannot bind subPath " + relative);
   // The bind mount still propagates to the original, so an unmount here would also unmount on the host.

@@ -18,7 +18,7 @@ constexpr std::size_t kMostSourceBytes = 32 << 10;  // for all subPaths of a con
 // stops at that length, so the cost does not depend on the depth of the file.
 std::optional<std::size_t> bytes_in_mount_table(const Descriptor& file) {
   char path[PATH_MAX];
-  const ssize_t size = ::readlink(("/proc/self/fd/" + std::to_string(file.get())).c_str(), path, sizeof path);
+  const ssize_t size = ::readlink(path_of_descriptor(file).c_str(), path, sizeof path);
   if (size < 0) return errno == ENAMETOOLONG ? std::nullopt : std::optional<std::size_t>(0);
   const auto is_escaped = [](char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\\'; };
   return static_cast<std::size_t>(size + 3 * std::count_if(path, path + size, is_escaped));

@@ -377,8 +377,7 @@ Result<std::string> VolumeManager::read_env_file(const v1::Pod& pod, const v1::F
   if (!found || ::fstat(found.get(), &seen) != 0) return io_error("open");
   if (!S_ISREG(seen.st_mode) || seen.st_size > kMostBytes)
     return make_error(ErrorCode::kInvalidArgument, "it must be a regular file of at most 1 MiB");
-  return read_file_at_once("/proc/self/fd/" + std::to_string(found.get()),
-                           static_cast<std::size_t>(seen.st_size));
+  return read_file_at_once(path_of_descriptor(found), static_cast<std::size_t>(seen.st_size));
 }
 
 std::vector<std::string> VolumeManager::local_volumes() const { return names_in(root_dir_ + kLocalVolumes); }

@@ -44,7 +44,7 @@ std::optional<std::string> read_ordinary(const Descriptor& root, const std::stri
   struct stat seen {};
   if (!file || ::fstat(file.get(), &seen) != 0 || !S_ISREG(seen.st_mode) || seen.st_size > kMostUserFileBytes)
     return std::nullopt;
-  auto text = read_file_at_once("/proc/self/fd/" + std::to_string(file.get()), kMostUserFileBytes);
+  auto text = read_file_at_once(path_of_descriptor(file), kMostUserFileBytes);
   return text.ok() ? std::optional(*std::move(text)) : std::nullopt;
 }
 
