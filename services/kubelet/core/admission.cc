@@ -13,6 +13,7 @@
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/container_spec.h"
 #include "services/kubelet/core/exemption.h"
+#include "services/kubelet/core/volume_kinds.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -151,9 +152,9 @@ std::size_t mounts_of(const v1::Pod& pod) {
   std::size_t out = 0;
   std::set<std::string_view> with_files;
   for (const v1::Volume& v : pod.spec.volumes)
-    if (v.configMap || v.secret || v.downwardAPI || v.projected) with_files.insert(v.name);
+    if (has_files(v)) with_files.insert(v.name);
   for (const v1::Volume& v : pod.spec.volumes)
-    if (v.secret || v.projected || v.image || v.persistentVolumeClaim || v.ephemeral ||
+    if (keeps_secrets(v) || v.image || v.persistentVolumeClaim || v.ephemeral ||
         (v.emptyDir && v.emptyDir->medium == "Memory"))
       ++out;
   for (const auto* containers : {&pod.spec.initContainers, &pod.spec.containers})

@@ -139,10 +139,6 @@ Result<void> project(Collector& out, const v1::VolumeProjection& source, int mod
 
 }  // namespace
 
-bool has_files(const v1::Volume& v) { return v.configMap || v.secret || v.downwardAPI || v.projected; }
-
-bool keeps_secrets(const v1::Volume& v) { return v.secret || v.projected; }
-
 bool show_metadata(const v1::Pod& pod) {
   const auto shows = [](const std::vector<v1::DownwardAPIVolumeFile>& items) {
     return std::any_of(items.begin(), items.end(), [](const v1::DownwardAPIVolumeFile& item) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "services/kubelet/core/env.h"
+#include "services/kubelet/core/volume_kinds.h"
 #include "services/kubelet/volumes/atomic_writer.h"
 
 namespace coxswain::kubelet {
@@ -16,8 +17,6 @@ inline constexpr std::size_t kPageBytes = 4096;
 // the size of the files.
 Result<VolumeFiles> volume_files(const v1::Pod& pod, const v1::Volume& volume, const PodFacts& facts,
                                  const ObjectSource& objects, std::size_t& left);
-bool has_files(const v1::Volume& volume);      // whether volume_files() handles this kind of volume
-bool keeps_secrets(const v1::Volume& volume);  // whether the volume must be on tmpfs
 
 bool show_metadata(const v1::Pod& pod);  // whether a volume exposes the pod's labels or annotations
 
