@@ -17,8 +17,8 @@ bool failed(const PodView& pod) {
   return pod.metadata.deleting ? pod.disrupted && !pod.drained : pod.finished();
 }
 
-// A node may delete its own pods, and never end them. So pods count as failed if more of one owner are
-// terminating on a node than Kubernetes runs there by default.
+// A node may delete its own pods, and never end them. So terminating pods also count as failed if one node
+// has more than 110 of them, which is the default limit for all pods of a node. `pods` have the same owner.
 std::vector<PodPointer> failed_pods(const std::vector<PodPointer>& pods) {
   constexpr std::size_t kMostTerminating = 110;
   TextViewMap<std::size_t> terminating;  // by node

@@ -480,7 +480,7 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
       };
       COX_RETURN_IF_ERROR(
           mount_sub_path(mount.source, relative, point, mount.propagation, may_create, may_mount));
-      if (mount.read_only && mount.propagation != "rshared") COX_RETURN_IF_ERROR(make_read_only(point));
+      if (mount.read_only) COX_RETURN_IF_ERROR(make_read_only(point));
       mount.source = point;
     }
     is_projected.push_back(has_files(*volume) && relative.empty());

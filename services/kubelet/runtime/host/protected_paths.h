@@ -30,17 +30,16 @@ inline std::vector<std::string> masked_paths(const std::string& cpu_folder = "/s
   return out;
 }
 
-// Unlike in Kubernetes, /proc/pressure is among them. The kernel closes the triggers that programs write
-// there so slowly that a container with thousands of them takes minutes to end.
-//
-// So are all other entries that describe the machine. If root in a container changes the mode of
-// /proc/meminfo, the kernel keeps it for every later container. Only AppArmor would prevent that.
+// Returns all entries of /proc that describe the machine and are not masked; Kubernetes protects only a few.
+// If root in a container changes the mode of /proc/meminfo, the kernel keeps it for every later container.
+// And the kernel closes the triggers in /proc/pressure so slowly that a container with thousands of them
+// takes minutes to end.
 inline std::vector<std::string> read_only_paths() {
-  std::vector<std::string> out = {"/proc/bus",      "/proc/fs",  "/proc/irq",
-                                  "/proc/pressure", "/proc/sys", "/proc/sysrq-trigger"};
-  // The files that most programs read are named, in case /proc cannot be listed.
-  out.append_range(
-      split("/proc/cpuinfo /proc/filesystems /proc/loadavg /proc/meminfo /proc/stat /proc/uptime", ' '));
+  // These stay protected even if /proc cannot be listed.
+  std::vector<std::string> out = split(
+      "/proc/bus /proc/cpuinfo /proc/filesystems /proc/fs /proc/irq /proc/loadavg /proc/meminfo "
+      "/proc/pressure /proc/stat /proc/sys /proc/sysrq-trigger /proc/uptime",
+      ' ');
   const std::vector<std::string> masked = masked_paths();
   std::error_code ec;
   for (std::filesystem::directory_iterator at("/proc", ec); !ec && at != end(at); at.increment(ec)) {
