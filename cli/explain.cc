@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cli/openapi.h"
 #include "cli/terminal.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
@@ -12,6 +11,8 @@ namespace {
 
 constexpr std::size_t kWidth = 76;      // the width of a description, without its indentation
 constexpr std::size_t kMostValues = 4;  // the most enum values shown in a list of fields
+// A recursive list goes no deeper after these limits. That of a Pod has 9 levels and 50 KB.
+constexpr std::size_t kMostLevels = 100, kMostBytes = 16 << 20;
 
 class Explainer {
  public:
@@ -32,17 +33,12 @@ class Explainer {
 
   // `above` has the schemas that enclose this one. Some schemas contain themselves several times, and their
   // fields are shown only once.
-  std::string fields(const json::Value& schema, bool recursive, std::vector<const json::Value*> above) const {
-    if (std::ranges::contains(above, &schema)) return "";
+  void list_fields(const json::Value& schema, bool recursive, std::vector<const json::Value*> above,
+                   std::string& out) const {
+    if (std::ranges::contains(above, &schema)) return;
     above.push_back(&schema);
-    const json::Value* properties = schema.find("properties");
-    if (properties == nullptr || !properties->is_object()) return "";
-    std::vector<std::pair<std::string, const json::Value*>> sorted;
-    for (const auto& [name, property] : properties->as_object()) sorted.emplace_back(name, &property);
-    std::sort(sorted.begin(), sorted.end());
     const std::string indent(2 * above.size(), ' ');
-    std::string out;
-    for (const auto& [name, property] : sorted) {
+    for (const auto& [name, property] : sorted_fields(schema)) {
       out += indent + name + "\t<" + type_of(*property) + ">" +
              (is_required(schema, name) ? " -required-" : "") + "\n";
       std::vector<std::string> values = enum_of(*property);
@@ -53,15 +49,9 @@ class Explainer {
       if (!values.empty()) out += indent + "enum: " + join(values, ", ") + "\n";
       if (!recursive)
         out += describe(*property) + "\n";
-      else
-        out += fields(api_.element(*property), true, above);
+      else if (may_list_below(above.size(), out))
+        list_fields(api_.element(*property), true, above, out);
     }
-    return out;
-  }
-
-  static bool is_required(const json::Value& schema, const std::string& name) {
-    const json::Array& names = json::list_at(schema, "required");
-    return std::ranges::contains(names, json::Value(name));
   }
 
   static std::vector<std::string> enum_of(const json::Value& schema) {
@@ -103,27 +93,47 @@ class Explainer {
 
 }  // namespace
 
+Result<const json::Value*> find_field(const OpenApi& api, const ServedKind& kind,
+                                      const std::vector<std::string>& path) {
+  const json::Value* field = api.find(kind);
+  if (field == nullptr)
+    return make_error(ErrorCode::kNotFound, "the server does not describe the kind " + kind.kind);
+  std::string walked = kind.plural;
+  for (const std::string& name : path) {
+    field = api.element(*field).find_path({"properties", name});
+    if (field == nullptr) {
+      return make_error(ErrorCode::kNotFound, "field \"" + name + "\" does not exist; `coxctl explain " +
+                                                  walked + "` lists the fields there");
+    }
+    walked += "." + name;
+  }
+  return field;
+}
+
+std::vector<std::pair<std::string, const json::Value*>> sorted_fields(const json::Value& schema) {
+  const json::Value* properties = schema.find("properties");
+  if (properties == nullptr || !properties->is_object()) return {};
+  std::vector<std::pair<std::string, const json::Value*>> sorted;
+  for (const auto& [name, property] : properties->as_object()) sorted.emplace_back(name, &property);
+  std::ranges::sort(sorted);
+  return sorted;
+}
+
+bool is_required(const json::Value& schema, const std::string& name) {
+  return std::ranges::contains(json::list_at(schema, "required"), json::Value(name));
+}
+
+bool may_list_below(std::size_t depth, const std::string& text_so_far) {
+  return depth < kMostLevels && text_so_far.size() < kMostBytes;
+}
+
 Result<std::string> explain(const json::Value& document, const ServedKind& kind,
                             const std::vector<std::string>& path, bool recursive) {
   const OpenApi api(document);
   const Explainer explainer(api);
-  const json::Value* schema = api.find(kind);
-  if (schema == nullptr)
-    return make_error(ErrorCode::kNotFound, "the server does not describe the kind " + kind.kind);
+  COX_ASSIGN_OR_RETURN(const json::Value* const field, find_field(api, kind, path));
   std::string out = kind.group.empty() ? "" : "GROUP:      " + kind.group + "\n";
   out += "KIND:       " + kind.kind + "\nVERSION:    " + kind.version + "\n\n";
-  const json::Value* field = schema;
-  std::string walked = kind.plural;
-  for (const std::string& name : path) {
-    const json::Value* properties = api.element(*field).find("properties");
-    const json::Value* next = properties == nullptr ? nullptr : properties->find(name);
-    if (next == nullptr) {
-      return make_error(ErrorCode::kNotFound, "field \"" + name + "\" does not exist; `coxctl explain " +
-                                                  walked + "` lists the fields there");
-    }
-    field = next;
-    walked += "." + name;
-  }
   if (!path.empty()) {
     out += "FIELD: " + path.back() + " <" + explainer.type_of(*field) + ">\n";
     const std::vector<std::string> values = Explainer::enum_of(*field);
@@ -135,9 +145,9 @@ Result<std::string> explain(const json::Value& document, const ServedKind& kind,
     if (part != nullptr && !part->get_string("description").empty())
       description += part->get_string("description") + "\n";
   out += "DESCRIPTION:\n" + Explainer::wrap(description.empty() ? "<empty>" : description);
-  if (const std::string fields = explainer.fields(inner, recursive, {}); !fields.empty())
-    out += "FIELDS:\n" + fields;
-  return out + "\n";
+  std::string fields;
+  explainer.list_fields(inner, recursive, {}, fields);
+  return out + (fields.empty() ? "" : "FIELDS:\n" + fields) + "\n";
 }
 
 }  // namespace coxswain::cli

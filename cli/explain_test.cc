@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "cli/explain_v2.h"
+
 namespace coxswain::cli {
 namespace {
 
@@ -63,6 +65,23 @@ TEST_CASE("the explanation of a recursive schema is finite") {
   const json::Value document = json::parse(kDocument).value();
   const std::string text = explain(document, pot(), {}, true).value();
   CHECK(text.contains("    inner\t<Lid>\n    material\t<string>\n"));
+}
+
+TEST_CASE("schemas that describe endless or billions of fields have a short explanation") {
+  const auto reference = [](int number) {
+    return R"({"$ref":"#/definitions/)" + std::to_string(number) + "\"}";
+  };
+  std::string text =
+      R"({"definitions":{"pot":{"properties":{"a":)" + reference(0) + R"(,"circle":)" + reference(-1) +
+      R"(},"x-kubernetes-group-version-kind":[{"group":"kitchen","version":"v1","kind":"Pot"}]},)"
+      R"("-1":{"type":"array","items":)" +
+      reference(-1) + "}";
+  for (int i = 0; i < 300; ++i)
+    text += ",\"" + std::to_string(i) + R"(":{"properties":{"a":)" + reference(i + 1) + R"(,"b":)" +
+            reference(i + 1) + "}}";
+  const json::Value document = json::parse(text + "}}").value();
+  CHECK(explain(document, pot(), {}, true).value().size() < 20'000'000);
+  CHECK(explain_v2(document, pot(), {}, true).value().size() < 20'000'000);
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ struct GlobalOptions {
 
   std::string kuberc, confirm_context, request_timeout, cache_dir;
   std::int64_t verbosity = 0;
-  bool warnings_as_errors = false, disable_compression = false;
+  bool warnings_as_errors = false, match_server_version = false, disable_compression = false;
 
   bool operator==(const GlobalOptions&) const = default;
 };

@@ -4,10 +4,15 @@
 
 namespace coxswain::cli {
 
+const json::Value* OpenApi::schemas() const {
+  const json::Value* found = document_->find_path({"components", "schemas"});
+  if (found == nullptr) found = document_->find("definitions");
+  return found != nullptr && found->is_object() ? found : nullptr;
+}
+
 const json::Value* OpenApi::find(const ServedKind& kind) const {
-  const json::Value* schemas = document_->find_path({"components", "schemas"});
-  if (schemas == nullptr || !schemas->is_object()) return nullptr;
-  for (const auto& [name, schema] : schemas->as_object()) {
+  if (schemas() == nullptr) return nullptr;
+  for (const auto& [name, schema] : schemas()->as_object()) {
     for (const json::Value& one : json::list_at(schema, "x-kubernetes-group-version-kind")) {
       if (one.get_string("group") == kind.group && one.get_string("version") == kind.version &&
           one.get_string("kind") == kind.kind)
@@ -33,7 +38,7 @@ std::string OpenApi::reference(const json::Value& schema) {
 }
 
 const json::Value& OpenApi::resolve(const json::Value& schema) const {
-  const json::Value* found = document_->find_path({"components", "schemas", reference(schema)});
+  const json::Value* found = schemas() == nullptr ? nullptr : schemas()->find(reference(schema));
   return found == nullptr ? schema : *found;
 }
 
@@ -41,6 +46,20 @@ const json::Value& OpenApi::element(const json::Value& schema) const {
   const json::Value* inner = schema.find("items");
   if (inner == nullptr) inner = schema.find("additionalProperties");
   return inner != nullptr && inner->is_object() ? element(*inner) : resolve(schema);
+}
+
+std::vector<const json::Value*> OpenApi::layers(const json::Value& schema) const {
+  constexpr std::size_t kMostLayers = 32;  // references may form a circle
+  std::vector<const json::Value*> found = {&schema};
+  while (found.size() < kMostLayers) {
+    const json::Value& last = *found.back();
+    const json::Value* next = last.find("items");
+    if (next == nullptr && last.find("properties") == nullptr) next = last.find("additionalProperties");
+    if (next == nullptr || !next->is_object()) next = &resolve(last);
+    if (next == &last) break;
+    found.push_back(next);
+  }
+  return found;
 }
 
 const api::ApiResult<json::Value>& OpenApiDocuments::get(const ServedKind& kind) {

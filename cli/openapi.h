@@ -1,8 +1,10 @@
-// Reads the schemas of the server's kinds from the OpenAPI v3 documents of their API groups.
+// Reads the schemas of the server's kinds from the OpenAPI v3 documents of their API groups, or from the v2
+// document.
 #pragma once
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "cli/discovery.h"
 
@@ -24,8 +26,12 @@ class OpenApi {
   const json::Value& resolve(const json::Value& schema) const;
   // Returns the schema of the values of a list or map. Any other schema is only resolved.
   const json::Value& element(const json::Value& schema) const;
+  // Follows references, lists and maps: returns `schema` itself, and each schema on the way to its element.
+  std::vector<const json::Value*> layers(const json::Value& schema) const;
 
  private:
+  const json::Value* schemas() const;  // by name; may be null
+
   const json::Value* document_;
 };
 

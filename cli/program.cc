@@ -67,6 +67,8 @@ void add_rare(flags::Syntax& syntax, GlobalOptions& g) {
        "Time limit of each request, such as 5s; 0 means none (default: 30s, and none for streams)"},
       {"--warnings-as-errors", &g.warnings_as_errors,
        "End with the exit code 1 if the server has sent a warning"},
+      {"--match-server-version", &g.match_server_version,
+       "Fail unless the server has the version of Kubernetes that coxctl follows"},
       {"-v,--v", &g.verbosity,
        "6 prints each request, 7 also its headers, 8 to 10 also bodies. Credentials and Secrets stay hidden"},
       {"--cache-dir", &g.cache_dir, "Accepted for scripts of kubectl; coxctl writes no cache"},

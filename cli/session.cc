@@ -11,6 +11,7 @@
 #include "cli/warnings.h"
 #include "libs/common/base/host_port.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/base/version.h"
 #include "libs/common/files/whole_file.h"
 
 namespace coxswain::cli {
@@ -50,6 +51,18 @@ Result<Endpoint> find_endpoint(const GlobalOptions& options) {
 
 Result<std::string> read_pem(const PemSource& source) {
   return source.path.empty() ? source.pem : read_file(source.path);
+}
+
+Result<void> check_server_version(client::ApiClient& api) {
+  const api::ApiResult<json::Value> answer = api.raw("GET", "/version");
+  if (!answer.ok())
+    return make_error(ErrorCode::kUnavailable,
+                      "couldn't read version from server: " + answer.error().message);
+  const std::string version = answer->get_string("gitVersion");
+  if (version.substr(0, version.find('+')) == kKubernetesVersion) return {};
+  return make_error(ErrorCode::kInvalidArgument,
+                    "server version (" + version + ") differs from client version (" +
+                        std::string(kKubernetesVersion) + "); leave out --match-server-version");
 }
 
 }  // namespace
@@ -107,6 +120,7 @@ Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms) {
   session.ns_is_given = !options.ns.empty();
   session.ns = session.ns_is_given ? options.ns : config.ns.empty() ? "default" : config.ns;
   COX_RETURN_IF_ERROR(check_namespace(session.ns));
+  if (options.match_server_version) COX_RETURN_IF_ERROR(check_server_version(*session.api));
   return session;
 }
 

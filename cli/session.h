@@ -39,7 +39,7 @@ struct Session {
   Result<http::ClientOptions> prepare(http::ClientRequest& request) const;
 };
 
-// Sends nothing yet. --request-timeout replaces `timeout_ms`.
+// Sends nothing yet, except for --match-server-version. --request-timeout replaces `timeout_ms`.
 Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms = 30'000);
 
 // Connects to another server of the same cluster, as the same user.

@@ -58,6 +58,7 @@ std::vector<Argument> apply_arguments(ApplyOptions& o) {
          "The name that owns the fields (default: kubectl-client-side-apply; with --server-side: kubectl)"},
         {"--set", &o.set,
          "The files are the whole set of this name: members that they no longer have are deleted"},
+        {"--applyset", &o.applyset, "With --prune: the same as --set, in the words of kubectl"},
         {"--prune-namespace", &o.prune_namespaces,
          "With --set: also delete members in this namespace, which the files do not name; may be repeated"},
         {"--prune", &o.prune,
@@ -70,6 +71,12 @@ std::vector<Argument> apply_arguments(ApplyOptions& o) {
 
 Result<void> complete_apply_options(ApplyOptions& o) {
   if (o.atomic == "true" || o.atomic == "false") o.atomic = o.atomic == "true" ? "always" : "never";
+  if (!o.applyset.empty()) {
+    if (!o.prune || !o.set.empty())
+      return make_error(ErrorCode::kInvalidArgument, "--applyset requires --prune, and replaces --set");
+    o.set = std::exchange(o.applyset, "");
+    o.prune = false;
+  }
   const std::pair<bool, const char*> mistakes[] = {
       {!o.selection.has_files(), "--filename is required, or -k with the folder of a kustomization"},
       {o.force_conflicts && !o.server_side, "--force-conflicts only works with --server-side"},
@@ -79,7 +86,8 @@ Result<void> complete_apply_options(ApplyOptions& o) {
       {o.atomic != "auto" && o.set.empty(), "--atomic needs --set"},
       {!o.prune_namespaces.empty() && o.set.empty(), "--prune-namespace needs --set"},
       {!o.set.empty() && (o.prune || o.selection.has_selector()),
-       "--set takes all objects of the files, and deletes its own members: leave out --prune and -l"}};
+       "a set takes all objects of the files, and deletes its own members: leave out -l, and with --set also "
+       "--prune"}};
   for (const auto& [is_made, message] : mistakes)
     if (is_made) return make_error(ErrorCode::kInvalidArgument, message);
   if (o.change.field_manager.empty())

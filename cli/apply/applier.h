@@ -25,6 +25,7 @@ struct ApplyOptions {
   bool prune = false;
   std::vector<std::string> prune_allowlist;
   std::string set;
+  std::string applyset;         // complete_apply_options() moves it to `set`
   std::string atomic = "auto";  // or "always" or "never"
   std::vector<std::string> prune_namespaces;
   bool what_if = false;

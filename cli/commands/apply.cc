@@ -19,6 +19,7 @@ Result<void> check_apply_flags(const ApplyCommandOptions& o, DryRun dry_run) {
       {o.force && (dry_run == DryRun::kServer || o.prune || is_planned),
        "--force cannot be combined with --dry-run=server, --prune, --set or --what-if"},
       {o.all && has_selector, "cannot set --all and --selector at the same time"},
+      {o.all && !o.set.empty(), "a set deletes only its own members: leave out --all"},
       {o.prune && !o.all && !has_selector,
        "--prune needs a selector with -l, or --all to prune all applied objects"},
       {!o.change.subresource.empty() && (!o.server_side || is_planned),
@@ -123,7 +124,6 @@ Command apply_command() {
            output_arguments(o->output)}),
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .commands = last_applied_commands(),
-      .kubectl_flags = "--applyset",
   };
 }
 

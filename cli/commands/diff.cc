@@ -33,7 +33,8 @@ Command diff_command() {
     const Selection& selection = apply.selection;
     if (selection.has_files() || selection.has_selector() || selection.recursive || apply.server_side ||
         apply.force_conflicts || apply.prune || !apply.prune_allowlist.empty() || !apply.set.empty() ||
-        !apply.change.field_manager.empty() || files->show_managed_fields || files->show_secrets)
+        !apply.applyset.empty() || !apply.change.field_manager.empty() || files->show_managed_fields ||
+        files->show_secrets)
       return kDiffFailed * fail_usage("TYPE/NAME @WHEN cannot be combined with -f or its flags");
     return run_diff(global, *words);
   };

@@ -1,6 +1,8 @@
 #include "cli/explain.h"
 
 #include "cli/command.h"
+#include "cli/errors.h"
+#include "cli/explain_v2.h"
 #include "cli/objects.h"
 #include "cli/openapi.h"
 #include "libs/common/base/strings.h"
@@ -30,6 +32,23 @@ const ServedKind* find_kind(const Discovery& discovery, const ExplainOptions& op
   return nullptr;
 }
 
+api::ApiResult<std::string> describe_fields(client::ApiClient& api, const ServedKind& kind,
+                                            const std::vector<std::string>& path,
+                                            const ExplainOptions& options) {
+  const auto as_answer = [](Result<std::string> text) -> api::ApiResult<std::string> {
+    if (!text.ok()) return own_error(text.error().message);
+    return *std::move(text);
+  };
+  if (options.output == "plaintext") {
+    OpenApiDocuments documents(api);
+    const api::ApiResult<json::Value>& document = documents.get(kind);
+    if (document.ok()) return as_answer(explain(*document, kind, path, options.recursive));
+    if (document.error().code != 404) return document.error();  // Kubernetes before 1.24 has only version 2
+  }
+  COX_ASSIGN_OR_RETURN(const json::Value document, api.raw("GET", "/openapi/v2"));
+  return as_answer(explain_v2(document, kind, path, options.recursive));
+}
+
 int run_explain(const GlobalOptions& global, const ExplainOptions& options) {
   auto session = connect_and_discover(global);
   if (!session) return 1;
@@ -44,10 +63,7 @@ int run_explain(const GlobalOptions& global, const ExplainOptions& options) {
                                                            "; `coxctl api-resources` lists the kinds"
                                                      : why));
   }
-  OpenApiDocuments documents(*session->api);
-  const api::ApiResult<json::Value>& document = documents.get(*kind);
-  if (!document.ok()) return fail(document.error());
-  const Result<std::string> text = explain(*document, *kind, path, options.recursive);
+  const api::ApiResult<std::string> text = describe_fields(*session->api, *kind, path, options);
   if (!text.ok()) return fail(text.error());
   say(*text);
   return 0;
@@ -66,7 +82,7 @@ Command explain_command() {
       .arguments =
           {{"target", &o->target, "TYPE or TYPE.FIELD.FIELD", {.required = true, .offer = Offer::kKinds}},
            {"--recursive", &o->recursive, "Show the names of all nested fields"},
-           {"-o,--output", &o->output, "Output format", {.one_of = {"plaintext"}}},
+           {"-o,--output", &o->output, "Output format", {.one_of = {"plaintext", "plaintext-openapiv2"}}},
            {"--api-version", &o->api_version, "Describe this version, for example apps/v1"}},
       .run = [o](const GlobalOptions& global) { return run_explain(global, *o); },
   };

@@ -52,6 +52,14 @@ def test_odd_answers_have_the_same_outcome_as_with_libcurl(s):
         equal((direct.returncode, direct.stdout), (other.returncode, other.stdout), f"the outcome of {answer}")
 
 
+def test_the_version_of_the_server_is_compared_on_request(s):
+    equal(coxctl(s, "--match-server-version", "get", "namespaces").returncode, 0, "the exit code with the same version")
+    other = b'{"gitVersion":"v1.20.0"}'
+    with scripted(s, [b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(other), other)]) as (server, seen):
+        done = coxctl(s, server, "--match-server-version", "delete", "pod", "a")
+    equal((done.returncode, b"(v1.20.0) differs" in done.stderr, seen), (1, True, [[b"GET /version HTTP/1.1"]]), "the outcome with another version")
+
+
 def test_a_connection_is_used_again_and_replaced_when_the_server_drops_it(s):
     with scripted(s, [WHOLE, WHOLE, b""], [WHOLE]) as (server, seen):
         done = coxctl(s, server, "get", "pods", "a", "b", "c", "-o", "json")
