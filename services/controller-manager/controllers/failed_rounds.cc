@@ -33,6 +33,16 @@ std::vector<PodPointer> failed_pods(const std::vector<PodPointer>& pods) {
   return out;
 }
 
+// Returns the pod as its owner last had it, if the change is a failure that the owner cannot see later. A
+// released pod counts, because its replacement may be released, too: for example, if admission changes a
+// selected label.
+PodPointer lost_pod(const client::Change<PodView>& change) {
+  const PodView& pod = *change.object;
+  if (change.type == client::ChangeType::kDeleted)
+    return pod.disrupted && !pod.drained ? change.object : nullptr;
+  return controller_of(pod.metadata.ownerReferences) == nullptr ? change.old_object : nullptr;
+}
+
 FailedRounds add_rounds(FailedRounds before, const std::vector<PodPointer>& failures) {
   for (const auto& pod : failures) before.push_back(pod->metadata.created_ms);
   std::sort(before.begin(), before.end(), std::greater<>());
@@ -69,9 +79,9 @@ std::int64_t no_pods_before(const FailedRounds& rounds) {
   return rounds[0] + wait;
 }
 
-void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& pods) {
+void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& failed) {
   std::map<std::string, std::vector<PodPointer>> now;
-  for (const auto& pod : failed_pods(pods)) now[place_(*pod)].push_back(pod);
+  for (const auto& pod : failed) now[place_(*pod)].push_back(pod);
   for (const auto& [name, failures] : now) {
     FailedRounds& rounds = owners_[owner][name];
     rounds = add_rounds(rounds, failures);
@@ -79,24 +89,22 @@ void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>&
   if (!now.empty() && owners_[owner].size() > kMostPlaces) forget_older_half(owners_[owner]);
 }
 
-// The controller reconciles the owner after each pod deletion, and calls forget() if the owner does not
+// The controller reconciles the owner after it has lost a pod, and calls forget() if the owner does not
 // exist.
 void FailureMemory::watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind) {
   pods.add_handler([this, kind](const client::Change<PodView>& change) {
-    const PodView& pod = *change.object;
-    if (change.type != client::ChangeType::kDeleted || !pod.disrupted) return;
-    const std::string owner = controller_key(kind, pod.metadata.namespace_, pod.metadata.ownerReferences);
+    const PodPointer lost = lost_pod(change);
+    if (lost == nullptr) return;
+    const std::string owner = controller_key(kind, lost->metadata.namespace_, lost->metadata.ownerReferences);
     if (owner.empty()) return;
-    const auto gone = std::make_shared<PodView>(pod);
-    gone->metadata.deleting = true;  // without a grace period, the pod never had a deletionTimestamp
     const std::lock_guard lock(mutex_);
-    add(owner, {gone});
+    add(owner, {lost});
   });
 }
 
 FailedPlaces FailureMemory::remember(const std::string& owner, const std::vector<PodPointer>& pods) {
   const std::lock_guard lock(mutex_);
-  add(owner, pods);
+  add(owner, failed_pods(pods));
   const auto known = owners_.find(owner);
   return known == owners_.end() ? FailedPlaces() : known->second;
 }

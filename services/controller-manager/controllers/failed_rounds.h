@@ -41,7 +41,8 @@ class FailureMemory {
   // `place` returns a pod's key in FailedPlaces.
   explicit FailureMemory(std::string (*place)(const PodView& pod)) : place_(place) {}
 
-  // Also remembers evicted pods that disappear before their owner, an object of this `kind`, is reconciled.
+  // Also remembers the pods that their owner, an object of this `kind`, has released, and evicted pods that
+  // disappear before it is reconciled.
   // Call it before the controller watches the pods, so that the reconciliation knows of them.
   void watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind);
   // The result contains only keys with failed pods.
@@ -49,7 +50,7 @@ class FailureMemory {
   void forget(const std::string& owner);  // call it when the owner is deleted
 
  private:
-  void add(const std::string& owner, const std::vector<PodPointer>& pods);  // requires mutex_
+  void add(const std::string& owner, const std::vector<PodPointer>& failed);  // requires mutex_
 
   std::string (*const place_)(const PodView& pod);
   std::mutex mutex_;

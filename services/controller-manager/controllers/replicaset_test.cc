@@ -1,3 +1,6 @@
+#include <chrono>
+#include <thread>
+
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -46,6 +49,25 @@ TEST_CASE("a ReplicaSet adopts pods of its namespace, and makes the ones that ar
   cluster.api.json("PATCH", kSets + "/r", 200, R"({"spec":{"replicas":1}})", "application/merge-patch+json");
   CHECK(eventually(has_replicas(1)));
   CHECK(owned_by(cluster, "other", uid) == 1);
+}
+
+TEST_CASE("a ReplicaSet waits before it replaces new pods that it had to release") {
+  TestCluster cluster;
+  cluster.api.json("POST", "/api/v1/nodes", 201,
+                   R"({"metadata":{"name":"n","labels":{"topology.kubernetes.io/zone":"b"}}})");
+  // Admission gives each pod the zone of its node, so no pod matches the selector.
+  const std::string labels = R"({"topology.kubernetes.io/zone":"a"})";
+  cluster.api.json("POST", kSets, 201,
+                   R"({"metadata":{"name":"r"},"spec":{"selector":{"matchLabels":)" + labels +
+                       R"(},"template":{"metadata":{"labels":)" + labels +
+                       R"(},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}}}})");
+  cluster.run("replicaset");
+  const auto count = [&] {
+    return cluster.api.json("GET", pods_in("default"), 200)["items"].as_array().size();
+  };
+  REQUIRE(eventually([&] { return count() >= 2; }));
+  std::this_thread::sleep_for(std::chrono::seconds(1));
+  CHECK(count() <= 8);
 }
 
 TEST_CASE("a ReplicaSet goes on without a pod that it cannot adopt") {
