@@ -29,7 +29,7 @@ class DaemonSets {
         pods_(context.informers.get<PodView>().lister()),
         control_(context, kDaemonSets, kComponent),
         history_(context, kDaemonSets, std::string(kRevisionLabel)) {
-    failures_.watch(context.informers.get<PodView>(), kDaemonSets);
+    failures_.watch(context.informers.get<PodView>(), kDaemonSets, context.clock);
   }
   ReconcileResult reconcile(const std::string& key);
 

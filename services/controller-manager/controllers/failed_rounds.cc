@@ -33,16 +33,6 @@ std::vector<PodPointer> failed_pods(const std::vector<PodPointer>& pods) {
   return out;
 }
 
-// Returns the pod as its owner last had it, if the change is a failure that the owner cannot see later. A
-// released pod counts, because its replacement may be released, too: for example, if admission changes a
-// selected label.
-PodPointer lost_pod(const client::Change<PodView>& change) {
-  const PodView& pod = *change.object;
-  if (change.type == client::ChangeType::kDeleted)
-    return pod.disrupted && !pod.drained ? change.object : nullptr;
-  return controller_of(pod.metadata.ownerReferences) == nullptr ? change.old_object : nullptr;
-}
-
 FailedRounds add_rounds(FailedRounds before, const std::vector<PodPointer>& failures) {
   for (const auto& pod : failures) before.push_back(pod->metadata.created_ms);
   std::sort(before.begin(), before.end(), std::greater<>());
@@ -89,16 +79,37 @@ void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>&
   if (!now.empty() && owners_[owner].size() > kMostPlaces) forget_older_half(owners_[owner]);
 }
 
+// A pod whose labels never matched the selector is released, and so will be its replacement. That happens if
+// admission or the binding changes a selected label. It is no failure if a client takes a pod away by
+// changing its labels.
+PodPointer FailureMemory::lost_pod(const client::Change<PodView>& change, std::int64_t now_unix_ms) {
+  const PodView& pod = *change.object;
+  if (change.type == client::ChangeType::kDeleted) {
+    relabelled_.erase(pod.metadata.uid);
+    return pod.disrupted && !pod.drained ? change.object : nullptr;
+  }
+  const PodPointer& old = change.old_object;
+  if (old == nullptr || controller_of(old->metadata.ownerReferences) == nullptr) return nullptr;
+  if (old->node == pod.node && old->metadata.labels != pod.metadata.labels)
+    relabelled_.insert(pod.metadata.uid);
+  if (controller_of(pod.metadata.ownerReferences) != nullptr || relabelled_.erase(pod.metadata.uid) > 0)
+    return nullptr;
+  // The wait begins now, because the binding may have taken longer than the wait.
+  const auto released = std::make_shared<PodView>(*old);
+  released->metadata.created_ms = now_unix_ms;
+  return released;
+}
+
 // The controller reconciles the owner after it has lost a pod, and calls forget() if the owner does not
 // exist.
-void FailureMemory::watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind) {
-  pods.add_handler([this, kind](const client::Change<PodView>& change) {
-    const PodPointer lost = lost_pod(change);
+void FailureMemory::watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind,
+                          const Clock& clock) {
+  pods.add_handler([this, kind, &clock](const client::Change<PodView>& change) {
+    const std::lock_guard lock(mutex_);
+    const PodPointer lost = lost_pod(change, clock.unix_ms());
     if (lost == nullptr) return;
     const std::string owner = controller_key(kind, lost->metadata.namespace_, lost->metadata.ownerReferences);
-    if (owner.empty()) return;
-    const std::lock_guard lock(mutex_);
-    add(owner, {lost});
+    if (!owner.empty()) add(owner, {lost});
   });
 }
 

@@ -2,8 +2,8 @@
 //
 // A pod that a kubelet refuses, or that is evicted at once, is replaced. The replacement may fail in the same
 // way, so the wait doubles with each round of such pods. The wait counts from the creation of the failed
-// pods, so a pod that ran for longer than the wait is replaced at once. Rounds more than ten minutes apart
-// count as unrelated.
+// pods, so a pod that ran for longer than the wait is replaced at once. For a released pod, it counts from
+// the release. Rounds more than ten minutes apart count as unrelated.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "libs/client/informer.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/base/text_map.h"
 #include "libs/controllers/pod_view.h"
 
@@ -41,20 +42,24 @@ class FailureMemory {
   // `place` returns a pod's key in FailedPlaces.
   explicit FailureMemory(std::string (*place)(const PodView& pod)) : place_(place) {}
 
-  // Also remembers the pods that their owner, an object of this `kind`, has released, and evicted pods that
-  // disappear before it is reconciled.
-  // Call it before the controller watches the pods, so that the reconciliation knows of them.
-  void watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind);
+  // Also remembers the pods that their owner, an object of this `kind`, has released, and evicted
+  // pods that disappear before it is reconciled. Call it before the controller watches the pods, so that the
+  // reconciliation knows of them.
+  void watch(client::Informer<PodView>& pods, const client::ResourceInfo& kind, const Clock& clock);
   // The result contains only keys with failed pods.
   FailedPlaces remember(const std::string& owner, const std::vector<PodPointer>& pods);
   void forget(const std::string& owner);  // call it when the owner is deleted
 
  private:
   void add(const std::string& owner, const std::vector<PodPointer>& failed);  // requires mutex_
+  // Returns the pod as its owner last had it, if the change is a failure that the owner cannot see later.
+  // Requires mutex_.
+  PodPointer lost_pod(const client::Change<PodView>& change, std::int64_t now_unix_ms);
 
   std::string (*const place_)(const PodView& pod);
   std::mutex mutex_;
   TextMap<FailedPlaces> owners_;  // by key; guarded by mutex_
+  TextSet relabelled_;  // the uids of owned pods whose labels a client has changed; guarded by mutex_
 };
 
 }  // namespace coxswain::controllers

@@ -14,7 +14,7 @@ ReplicaKeeper::ReplicaKeeper(Context& context, const Sets& sets, std::string com
       pods_(context.informers.get<PodView>().lister()),
       control_(context, sets.kind, std::move(component)),
       failures_([](const PodView&) { return std::string(); }) {
-  failures_.watch(context.informers.get<PodView>(), sets.kind);
+  failures_.watch(context.informers.get<PodView>(), sets.kind, context.clock);
 }
 
 std::map<std::string, int> ReplicaKeeper::related_per_node(const ReplicaSet& set) const {

@@ -70,6 +70,26 @@ TEST_CASE("a ReplicaSet waits before it replaces new pods that it had to release
   CHECK(count() <= 8);
 }
 
+TEST_CASE("a ReplicaSet at once replaces pods that a user takes away") {
+  TestCluster cluster;
+  cluster.api.json(
+      "POST", kSets, 201,
+      R"({"metadata":{"name":"r"},"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},)" +
+          kSpec + "}}}");
+  cluster.run("replicaset");
+  // With a back-off, ten rounds would take many minutes.
+  for (int round = 0; round < 10; ++round) {
+    json::Array pods;
+    REQUIRE(eventually([&] {
+      pods = cluster.api.json("GET", pods_in("default") + "?labelSelector=a%3Db", 200)["items"].as_array();
+      return !pods.empty();
+    }));
+    const std::string path = pods_in("default") + "/" + pods[0].get_string_path({"metadata", "name"});
+    cluster.api.json("PATCH", path, 200, R"({"metadata":{"labels":{"a":"debug"}}})",
+                     "application/merge-patch+json");
+  }
+}
+
 TEST_CASE("a ReplicaSet goes on without a pod that it cannot adopt") {
   TestCluster cluster;
   cluster.api.json("POST", pods_in("default"), 201,

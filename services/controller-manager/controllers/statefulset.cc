@@ -30,7 +30,7 @@ class StatefulSets {
         control_(context, kStatefulSets, kComponent),
         history_(context, kStatefulSets, "controller.kubernetes.io/hash"),
         claims_(context) {
-    failures_.watch(context.informers.get<PodView>(), kStatefulSets);
+    failures_.watch(context.informers.get<PodView>(), kStatefulSets, context.clock);
   }
   ReconcileResult reconcile(const std::string& key);
 
