@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/field_list.h"
 #include "cli/terminal.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
@@ -11,8 +12,6 @@ namespace {
 
 constexpr std::size_t kWidth = 76;      // the width of a description, without its indentation
 constexpr std::size_t kMostValues = 4;  // the most enum values shown in a list of fields
-// A recursive list goes no deeper after these limits. That of a Pod has 9 levels and 50 KB.
-constexpr std::size_t kMostLevels = 100, kMostBytes = 16 << 20;
 
 class Explainer {
  public:
@@ -34,30 +33,29 @@ class Explainer {
   // `above` has the schemas that enclose this one. Some schemas contain themselves several times, and their
   // fields are shown only once.
   void list_fields(const json::Value& schema, bool recursive, std::vector<const json::Value*> above,
-                   std::string& out) const {
+                   FieldList& out) const {
     if (std::ranges::contains(above, &schema)) return;
     above.push_back(&schema);
     const std::string indent(2 * above.size(), ' ');
-    for (const auto& [name, property] : sorted_fields(schema)) {
-      out += indent + name + "\t<" + type_of(*property) + ">" +
-             (is_required(schema, name) ? " -required-" : "") + "\n";
-      std::vector<std::string> values = enum_of(*property);
-      if (values.size() > kMostValues) {
-        values.resize(kMostValues);
-        values.emplace_back("....");
-      }
-      if (!values.empty()) out += indent + "enum: " + join(values, ", ") + "\n";
-      if (!recursive)
-        out += describe(*property) + "\n";
-      else if (may_list_below(above.size(), out))
-        list_fields(api_.element(*property), true, above, out);
+    for (const auto& [name, property, is_required] : out.fields_of(schema, above.size())) {
+      std::string lines =
+          indent + name + "\t<" + type_of(*property) + ">" + (is_required ? " -required-" : "") + "\n";
+      if (const std::vector<std::string> values = enum_of(*property, kMostValues); !values.empty())
+        lines += indent + "enum: " + join(values, ", ") + "\n";
+      if (!out.add(recursive ? lines : lines + describe(*property) + "\n")) return;
+      if (recursive) list_fields(api_.element(*property), true, above, out);
     }
   }
 
-  static std::vector<std::string> enum_of(const json::Value& schema) {
+  static std::vector<std::string> enum_of(const json::Value& schema, std::size_t most = SIZE_MAX) {
     std::vector<std::string> out;
-    for (const json::Value& value : json::list_at(schema, "enum"))
+    for (const json::Value& value : json::list_at(schema, "enum")) {
+      if (out.size() == most) {
+        out.emplace_back("....");
+        break;
+      }
       out.push_back(value.is_string() && !value.as_string().empty() ? value.as_string() : json::write(value));
+    }
     return out;
   }
 
@@ -93,40 +91,6 @@ class Explainer {
 
 }  // namespace
 
-Result<const json::Value*> find_field(const OpenApi& api, const ServedKind& kind,
-                                      const std::vector<std::string>& path) {
-  const json::Value* field = api.find(kind);
-  if (field == nullptr)
-    return make_error(ErrorCode::kNotFound, "the server does not describe the kind " + kind.kind);
-  std::string walked = kind.plural;
-  for (const std::string& name : path) {
-    field = api.element(*field).find_path({"properties", name});
-    if (field == nullptr) {
-      return make_error(ErrorCode::kNotFound, "field \"" + name + "\" does not exist; `coxctl explain " +
-                                                  walked + "` lists the fields there");
-    }
-    walked += "." + name;
-  }
-  return field;
-}
-
-std::vector<std::pair<std::string, const json::Value*>> sorted_fields(const json::Value& schema) {
-  const json::Value* properties = schema.find("properties");
-  if (properties == nullptr || !properties->is_object()) return {};
-  std::vector<std::pair<std::string, const json::Value*>> sorted;
-  for (const auto& [name, property] : properties->as_object()) sorted.emplace_back(name, &property);
-  std::ranges::sort(sorted);
-  return sorted;
-}
-
-bool is_required(const json::Value& schema, const std::string& name) {
-  return std::ranges::contains(json::list_at(schema, "required"), json::Value(name));
-}
-
-bool may_list_below(std::size_t depth, const std::string& text_so_far) {
-  return depth < kMostLevels && text_so_far.size() < kMostBytes;
-}
-
 Result<std::string> explain(const json::Value& document, const ServedKind& kind,
                             const std::vector<std::string>& path, bool recursive) {
   const OpenApi api(document);
@@ -145,8 +109,9 @@ Result<std::string> explain(const json::Value& document, const ServedKind& kind,
     if (part != nullptr && !part->get_string("description").empty())
       description += part->get_string("description") + "\n";
   out += "DESCRIPTION:\n" + Explainer::wrap(description.empty() ? "<empty>" : description);
-  std::string fields;
-  explainer.list_fields(inner, recursive, {}, fields);
+  FieldList list;
+  explainer.list_fields(inner, recursive, {}, list);
+  COX_ASSIGN_OR_RETURN(const std::string fields, list.text());
   return out + (fields.empty() ? "" : "FIELDS:\n" + fields) + "\n";
 }
 

@@ -67,21 +67,47 @@ TEST_CASE("the explanation of a recursive schema is finite") {
   CHECK(text.contains("    inner\t<Lid>\n    material\t<string>\n"));
 }
 
-TEST_CASE("schemas that describe endless or billions of fields have a short explanation") {
-  const auto reference = [](int number) {
-    return R"({"$ref":"#/definitions/)" + std::to_string(number) + "\"}";
-  };
-  std::string text =
-      R"({"definitions":{"pot":{"properties":{"a":)" + reference(0) + R"(,"circle":)" + reference(-1) +
-      R"(},"x-kubernetes-group-version-kind":[{"group":"kitchen","version":"v1","kind":"Pot"}]},)"
-      R"("-1":{"type":"array","items":)" +
-      reference(-1) + "}";
-  for (int i = 0; i < 300; ++i)
-    text += ",\"" + std::to_string(i) + R"(":{"properties":{"a":)" + reference(i + 1) + R"(,"b":)" +
-            reference(i + 1) + "}}";
-  const json::Value document = json::parse(text + "}}").value();
-  CHECK(explain(document, pot(), {}, true).value().size() < 20'000'000);
-  CHECK(explain_v2(document, pot(), {}, true).value().size() < 20'000'000);
+std::string reference(const std::string& name) { return R"({"$ref":"#/definitions/)" + name + "\"}"; }
+
+// `item` gets the numbers from 0 to `count` - 1.
+std::string repeated(int count, const auto& item) {
+  std::string out;
+  for (int i = 0; i < count; ++i) out += (i == 0 ? "" : ",") + item(i);
+  return out;
+}
+
+// Each of `levels` schemas has two fields with the next one. `last` is the schema at the end.
+std::string doubling(int levels, const std::string& last) {
+  return repeated(levels,
+                  [](int i) {
+                    const std::string next = reference(std::to_string(i + 1));
+                    return "\"" + std::to_string(i) + R"(":{"properties":{"a":)" + next + R"(,"b":)" + next +
+                           "}}";
+                  }) +
+         ",\"" + std::to_string(levels) + "\":" + last;
+}
+
+TEST_CASE("small documents that describe very many or very large fields are refused") {
+  const auto name = [](int i) { return "\"f" + std::to_string(i) + "\""; };
+  const auto field = [&](int i) { return name(i) + ":" + reference("1"); };
+  const std::string names = repeated(50'000, name), large(1'000'000, 'x');
+  const std::string definitions[] = {
+      doubling(300, "{}"),
+      doubling(30, R"({"type":"array","items":)" + reference("30") + "}"),
+      doubling(30, R"({"properties":{},"required":[)" + names + "]}"),
+      doubling(30, R"({"properties":{"a":{"enum":[)" + names + "]}}}"),
+      doubling(30, R"({"properties":{"a":)" + reference(large + "/none") + "}}"),
+      R"("0":{"properties":{)" + repeated(30'000, field) + R"(}},"1":{"type":")" + large + "\"}"};
+  for (const std::string& schemas : definitions) {
+    const json::Value document =
+        json::parse(
+            R"({"definitions":{"pot":{"properties":{"a":)" + reference("0") +
+            R"(},"x-kubernetes-group-version-kind":[{"group":"kitchen","version":"v1","kind":"Pot"}]},)" +
+            schemas + "}}")
+            .value();
+    CHECK(explain(document, pot(), {}, true).error().code == ErrorCode::kResourceExhausted);
+    CHECK(explain_v2(document, pot(), {}, true).error().code == ErrorCode::kResourceExhausted);
+  }
 }
 
 }  // namespace

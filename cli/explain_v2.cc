@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cli/explain.h"
+#include "cli/field_list.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::cli {
@@ -89,23 +89,24 @@ class ExplainerV2 {
     return "DESCRIPTION:\n" + (out.empty() ? refill("<empty>") : out);
   }
 
-  std::string list_fields(const json::Value& schema) const {
-    std::string out;
-    for (const auto& [name, field] : sorted_fields(schema))
-      out += "   " + name + "\t<" + type_of(*field) + ">" + (is_required(schema, name) ? " -required-" : "") +
-             "\n" + refill(field->get_string("description")) + "\n";
-    return out;
+  void list_fields(const json::Value& schema, FieldList& out) const {
+    for (const auto& [name, field, is_required] : out.fields_of(schema, 1)) {
+      if (!out.add("   " + name + "\t<" + type_of(*field) + ">" + (is_required ? " -required-" : "") + "\n" +
+                   refill(field->get_string("description")) + "\n"))
+        return;
+    }
   }
 
-  // `open` has the referenced schemas that enclose this one. A schema that contains itself ends there.
-  void list_all_fields(const json::Value& schema, std::size_t depth, std::vector<const json::Value*> open,
-                       std::string& out) const {
-    for (const auto& [name, field] : sorted_fields(schema)) {
-      out += std::string(3 * depth, ' ') + name + "\t<" + type_of(*field) + ">\n";
-      const json::Value* const inner = api_.layers(*field).back();
-      if (std::ranges::contains(open, inner) || !may_list_below(depth, out)) continue;
-      open.push_back(inner);
-      list_all_fields(*inner, depth + 1, open, out);
+  // `open` has the schemas of the enclosing fields. A schema that contains itself ends there.
+  void list_all_fields(const json::Value& schema, std::vector<const json::Value*> open,
+                       FieldList& out) const {
+    const std::size_t depth = open.size() + 1;
+    for (const FieldList::Field& field : out.fields_of(schema, depth)) {
+      if (!out.add(std::string(3 * depth, ' ') + field.name + "\t<" + type_of(*field.schema) + ">\n")) return;
+      const json::Value& inner = api_.element(*field.schema);
+      if (std::ranges::contains(open, &inner)) continue;
+      open.push_back(&inner);
+      list_all_fields(inner, open, out);
       open.pop_back();
     }
   }
@@ -121,7 +122,7 @@ Result<std::string> explain_v2(const json::Value& document, const ServedKind& ki
   const OpenApi api(document);
   const ExplainerV2 explainer(api);
   COX_ASSIGN_OR_RETURN(const json::Value* const field, find_field(api, kind, path));
-  const json::Value& inner = *api.layers(*field).back();
+  const json::Value& inner = api.element(*field);
   std::string out = "KIND:     " + kind.kind + "\nVERSION:  " + kind.info().api_version() + "\n\n";
   const bool has_type = has_fields(inner) || (!inner.get_string("type").empty() && !is_map(inner));
   if (!path.empty() && has_type)
@@ -129,10 +130,13 @@ Result<std::string> explain_v2(const json::Value& document, const ServedKind& ki
            explainer.type_of(*field) + ">\n\n";
   out += explainer.describe(*field);
   if (!has_fields(inner)) return out;
-  out += "\nFIELDS:\n";
-  if (!recursive) return out + explainer.list_fields(inner);
-  explainer.list_all_fields(inner, 1, {}, out);
-  return out;
+  FieldList list;
+  if (recursive)
+    explainer.list_all_fields(inner, {}, list);
+  else
+    explainer.list_fields(inner, list);
+  COX_ASSIGN_OR_RETURN(const std::string fields, list.text());
+  return out + "\nFIELDS:\n" + fields;
 }
 
 }  // namespace coxswain::cli

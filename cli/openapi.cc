@@ -33,8 +33,10 @@ bool OpenApi::takes_strategic_merge(const ServedKind& kind) const {
 
 std::string OpenApi::reference(const json::Value& schema) {
   const json::Array& all_of = json::list_at(schema, "allOf");
-  const std::string ref = (all_of.size() == 1 ? all_of.front() : schema).get_string("$ref");
-  return ref.substr(ref.rfind('/') + 1);
+  constexpr std::size_t kMostBytes = 512;  // a reference is read again at each use
+  const json::Value* ref = (all_of.size() == 1 ? all_of.front() : schema).find("$ref");
+  if (ref == nullptr || !ref->is_string() || ref->as_string().size() > kMostBytes) return "";
+  return ref->as_string().substr(ref->as_string().rfind('/') + 1);
 }
 
 const json::Value& OpenApi::resolve(const json::Value& schema) const {
@@ -42,21 +44,17 @@ const json::Value& OpenApi::resolve(const json::Value& schema) const {
   return found == nullptr ? schema : *found;
 }
 
-const json::Value& OpenApi::element(const json::Value& schema) const {
-  const json::Value* inner = schema.find("items");
-  if (inner == nullptr) inner = schema.find("additionalProperties");
-  return inner != nullptr && inner->is_object() ? element(*inner) : resolve(schema);
-}
+const json::Value& OpenApi::element(const json::Value& schema) const { return *layers(schema).back(); }
 
 std::vector<const json::Value*> OpenApi::layers(const json::Value& schema) const {
-  constexpr std::size_t kMostLayers = 32;  // references may form a circle
+  constexpr std::size_t kMostLayers = 16;
   std::vector<const json::Value*> found = {&schema};
   while (found.size() < kMostLayers) {
     const json::Value& last = *found.back();
     const json::Value* next = last.find("items");
     if (next == nullptr && last.find("properties") == nullptr) next = last.find("additionalProperties");
     if (next == nullptr || !next->is_object()) next = &resolve(last);
-    if (next == &last) break;
+    if (std::ranges::contains(found, next)) break;
     found.push_back(next);
   }
   return found;
