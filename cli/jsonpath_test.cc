@@ -22,6 +22,8 @@ TEST_CASE("jsonpath templates") {
       {"{.items[1,0].n}", "two one"},
       {"{.items[*]['n', 'v']}", "one two 1 2"},
       {"{.items[::2].n}", "one"},
+      {"{['items'][*]['n']} {.items[].n} {['metadata.labels']['a.b/c']}", "one two one x"},
+      {"{.metadata['my file.txt']}{.metadata['a.b[x']}", ""},
       {"{.items..['n']}", "one two"},
       {"{.items[?(@.v<1.5)].n}", "one"},
       {"{.items[?(@.n!='a==b')].v}", "1 2"},

@@ -145,6 +145,7 @@ Result<std::string> read_input(const std::string& path) {
 
 Result<std::vector<json::Value>> read_objects(const std::vector<std::string>& files) {
   COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests, read_manifests(files, false));
+  if (manifests.empty()) return make_error(ErrorCode::kNotFound, "no objects in the files given with -f");
   std::vector<json::Value> objects;
   for (Manifest& manifest : manifests) objects.push_back(std::move(manifest.object));
   return objects;
@@ -173,7 +174,6 @@ Result<std::vector<Manifest>> read_manifests(const std::vector<std::string>& fil
         manifests.push_back({std::move(object), file == "-" ? "STDIN" : file});
     }
   }
-  if (manifests.empty()) return make_error(ErrorCode::kNotFound, "no objects in the files given with -f");
   return manifests;
 }
 

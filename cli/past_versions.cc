@@ -37,8 +37,9 @@ Result<PastTarget> parse_past_target(const std::vector<std::string>& words) {
       rest.push_back(word);
   }
   if (rest.size() == 1) rest = split(std::string(rest[0]), '/');
-  if (rest.size() > 2 ||
-      std::ranges::any_of(rest, [](const std::string& word) { return word.empty() || word[0] == '@'; }))
+  if (rest.size() > 2 || std::ranges::any_of(rest, [](const std::string& word) {
+        return word.empty() || word[0] == '@' || word.contains('/');
+      }))
     return make_error(ErrorCode::kInvalidArgument,
                       "name one object and at most one time, for example deployment/web @2h");
   rest.resize(2);

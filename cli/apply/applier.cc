@@ -72,8 +72,10 @@ std::vector<Argument> apply_arguments(ApplyOptions& o) {
 Result<void> complete_apply_options(ApplyOptions& o) {
   if (o.atomic == "true" || o.atomic == "false") o.atomic = o.atomic == "true" ? "always" : "never";
   if (!o.applyset.empty()) {
-    if (!o.prune || !o.set.empty())
-      return make_error(ErrorCode::kInvalidArgument, "--applyset requires --prune, and replaces --set");
+    if (!o.prune || !o.set.empty() || !o.prune_allowlist.empty())
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          "--applyset requires --prune, and cannot be combined with --set or --prune-allowlist");
     o.set = std::exchange(o.applyset, "");
     o.prune = false;
   }
@@ -106,7 +108,8 @@ Applier::Applier(ObjectSession connected, const ApplyOptions& given)
 
 std::unique_ptr<Applier> Applier::open(const GlobalOptions& global, const ApplyOptions& options) {
   Result<std::vector<Manifest>> manifests = read_selected_files(options.selection);
-  if (!manifests.ok() || manifests->empty()) {
+  const bool may_be_empty = options.is_diff && !options.prune && options.set.empty();
+  if (!manifests.ok() || (manifests->empty() && !may_be_empty)) {
     manifests.ok() ? fail_usage("no objects passed to apply") : fail(manifests.error());
     return nullptr;
   }

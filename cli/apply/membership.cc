@@ -51,10 +51,12 @@ Result<SetScope> scope_of_set(const Item& parent) {
         ErrorCode::kAlreadyExists,
         parent.label() + " exists, and is not the record of a set: choose another name for --set");
   if (!annotation(kSetTooling).starts_with("coxctl/"))
-    return make_error(ErrorCode::kAlreadyExists,
-                      "the set belongs to the tool \"" + annotation(kSetTooling) +
-                          "\". To take it over, run: coxctl annotate --overwrite -n " + parent.ns + " " +
-                          parent.label() + " " + kSetTooling + "=coxctl/" + kVersion);
+    return make_error(
+        ErrorCode::kAlreadyExists,
+        "the set belongs to the tool \"" + annotation(kSetTooling) +
+            "\". To take it over, run: coxctl annotate --overwrite -n " + parent.ns + " " + parent.label() +
+            " " + kSetTooling + "=coxctl/" + kVersion +
+            "\nThen apply the unchanged files once, because coxctl prunes only what it has applied");
   for (const std::string& kind : split(annotation(kSetKinds), ','))
     if (!kind.empty()) scope.kinds.insert(kind);
   for (const std::string& ns : split(annotation(kSetNamespaces), ','))

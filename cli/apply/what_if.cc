@@ -202,6 +202,11 @@ int show_what_if(Applier& applier) {
   say("\nNothing was written. " + (problems == 0   ? "No problem was found.\n"
                                    : problems == 1 ? "1 object has a problem.\n"
                                                    : std::to_string(problems) + " objects have problems.\n"));
+  const auto is_unchecked = [](const json::Value& entry) {
+    return entry.find("notChecked") || entry.find_path({"pods", "notChecked"});
+  };
+  if (std::ranges::any_of(entries, is_unchecked))
+    say("Some admission checks could not run, so the real run can still be refused.\n");
   return problems > 0;
 }
 

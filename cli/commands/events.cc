@@ -153,9 +153,10 @@ int list_events(const GlobalOptions& global, EventsOptions& options) {
   return printed.ok() ? 0 : fail(printed.error());
 }
 
-void print_timeline(const json::Array& items, const EventsOptions& options) {
+void print_timeline(const json::Array& items, const EventsOptions& options, bool with_namespace) {
   std::vector<std::vector<std::string>> rows;
   if (!options.output.no_headers) rows.push_back({"TIME", "TYPE", "OBJECT", "FROM", "MESSAGE"});
+  if (with_namespace && !rows.empty()) rows[0].insert(rows[0].begin(), "NAMESPACE");
   for (auto item = items.rbegin(); item != items.rend(); ++item) {
     const json::Value* object = item->find("object");
     const std::string label = object == nullptr ? "" : label_of_reference(*object);
@@ -168,32 +169,39 @@ void print_timeline(const json::Array& items, const EventsOptions& options) {
     else
       rows.push_back({time_of_change(*item), "Change", label, user_of_change(*item),
                       join(lines_of_change(*item), "; ")});
+    if (with_namespace)
+      rows.back().insert(rows.back().begin(), item->get_string_path({"object", "namespace"}));
   }
   say(align(rows));
 }
 
 int show_timeline(const GlobalOptions& global, const EventsOptions& options) {
   const Result<PastTarget> target = parse_past_target(options.target);
-  if (!target.ok() || target->name.empty() || !target->at.empty())
-    return fail_usage("a timeline needs one object, for example: coxctl events deployment/web --since 2d");
+  if (!target.ok() || target->name.empty() != options.target.empty() || !target->at.empty())
+    return fail_usage("name one object or none, for example: coxctl events deployment/web --since 2d");
   const std::string& format = options.output.format;
-  if (options.watch || global.all_namespaces || !options.subject.empty() || !options.types.empty() ||
+  if (global.all_namespaces && !target->name.empty())
+    return fail_usage("-A cannot be combined with an object");
+  if (options.watch || !options.subject.empty() || !options.types.empty() ||
       !options.output.template_text.empty() || (!format.empty() && format != "json"))
     return fail_usage(
-        "a timeline takes only --since, --limit, --no-headers and -o json. For the other flags, use --for "
+        "a timeline takes only --since, --limit, -A, --no-headers and -o json. For the other flags, use "
+        "--for "
         "TYPE/NAME");
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
-  InsightQuery query = query_of_target(*session, *target);
+  InsightQuery query = global.all_namespaces ? InsightQuery() : query_of_target(*session, *target);
   query.emplace_back("since", options.since);
   query.emplace_back("limit", options.limit == 0 ? "" : std::to_string(options.limit));
   const auto answer = ask_insight(*session, "timeline", query);
   if (!answer.ok()) return fail(answer.error());
   if (format == "json") return put(pretty_json(*answer) + "\n"), 0;
   if (json::list_at(*answer, "items").empty())
-    complain("Nothing has happened to this object in that time: check its name, or raise --since.\n");
+    complain(target->name.empty()
+                 ? "No events were recorded in that time: raise --since.\n"
+                 : "Nothing has happened to this object in that time: check its name, or raise --since.\n");
   else
-    print_timeline(json::list_at(*answer, "items"), options);
+    print_timeline(json::list_at(*answer, "items"), options, global.all_namespaces);
   std::fflush(stdout);
   print_history_notes(*answer);
   print_insight_notes(*answer, "Lower --since.");

@@ -172,8 +172,11 @@ class Getter {
 
   Result<void> sort_fetched() {
     if (options_.sort_by.empty()) return {};
-    for (KindTable& one : tables_)
-      COX_RETURN_IF_ERROR(sort_by(one.table["rows"].as_array(), options_.sort_by, "object"));
+    for (KindTable& one : tables_) {
+      // As in kubectl, a single row need not have the field.
+      if (json::Array& rows = one.table["rows"].as_array(); rows.size() > 1)
+        COX_RETURN_IF_ERROR(sort_by(rows, options_.sort_by, "object"));
+    }
     return sort_by(objects_, options_.sort_by);
   }
 

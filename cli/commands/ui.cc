@@ -126,6 +126,7 @@ class UiLoop {
                         .cache_dir = given_.cache_dir,
                         .verbosity = given_.verbosity,
                         .warnings_as_errors = given_.warnings_as_errors,
+                        .match_server_version = given_.match_server_version,
                         .disable_compression = given_.disable_compression};
     if (plain != given_)  // a token must not go to another cluster, and --as must not get lost
       return streams::refusal(

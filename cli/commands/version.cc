@@ -20,7 +20,7 @@ json::Value client_versions() {
 
 int run_version(const GlobalOptions& global, const VersionOptions& options) {
   json::Value versions = client_versions();
-  if (options.output.empty()) say(std::string("Client Version: ") + kVersion + "\n");
+  if (options.output.empty()) say("Client Version: " + version_with_kubernetes() + "\n");
   int code = 0;
   if (!options.client_only) {
     const Result<Session> session = connect(global);

@@ -303,15 +303,30 @@ std::string Inquiry::similar_name(const std::string& resource, const std::string
   return "";
 }
 
+template <typename Search>
+std::string Inquiry::recall(const std::string& key, Search search) {
+  constexpr std::size_t kMostSearches = 5;  // each one may read the disk
+  const auto [known, is_new] = past_writes_.try_emplace(key);
+  if (is_new && past_writes_.size() <= kMostSearches) known->second = search();
+  if (!known->second) return "";
+  const auto& [unix_ms, user] = *known->second;
+  return since(unix_ms) + " ago" + (user.empty() ? "" : " by " + user);
+}
+
 void Inquiry::offer_undelete(Finding& finding, const std::string& resource, const std::string& ns,
                              const std::string& name) {
-  constexpr std::size_t kMostSearches = 5;  // each one may read the disk
-  const auto [known, is_new] = deletions_.try_emplace(resource + "/" + ns + "/" + name);
-  if (is_new && deletions_.size() <= kMostSearches) known->second = source.find_deletion(resource, ns, name);
-  if (!known->second) return;
-  const auto& [unix_ms, user] = *known->second;
-  finding.because("It was deleted " + since(unix_ms) + " ago" + (user.empty() ? "" : " by " + user) + ".")
+  const std::string when =
+      recall(resource + "/" + ns + "/" + name, [&] { return source.find_deletion(resource, ns, name); });
+  if (when.empty()) return;
+  finding.because("It was deleted " + when + ".")
       .step("If that was a mistake, bring it back.", command({"undelete", resource + "/" + name}, ns));
+}
+
+void Inquiry::name_author(Finding& finding, const std::string& resource, const Value& object,
+                          const std::string& field) {
+  const std::string when = recall(resource + "/" + ns_of(object) + "/" + name_of(object) + "/" + field,
+                                  [&] { return source.find_change(resource, object, field); });
+  if (!when.empty()) finding.because("Its " + field + " was last changed " + when + ".");
 }
 
 const Value& Inquiry::warning(const Value& object, std::string_view reason, std::string_view part,

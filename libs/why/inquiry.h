@@ -100,6 +100,9 @@ class Inquiry {
   // If the missing object was deleted recently, says so in the finding, and proposes `undelete`.
   void offer_undelete(Finding& finding, const std::string& resource, const std::string& ns,
                       const std::string& name);
+  // If the field was changed recently, says in the finding when and by whom.
+  void name_author(Finding& finding, const std::string& resource, const Value& object,
+                   const std::string& field);
   // Returns the latest Warning event of the object with this reason ("": any), or a null value. The message
   // must contain `part`, and the event must be about `container` if one is given.
   const Value& warning(const Value& object, std::string_view reason, std::string_view part = "",
@@ -131,10 +134,13 @@ class Inquiry {
     std::optional<std::vector<PodGroup>> groups;
   };
   Listing& listing(const std::string& resource, const std::string& ns);
+  // Returns words such as "5m ago by bob" for the write that `search` finds, or "". Runs each search once.
+  template <typename Search>
+  std::string recall(const std::string& key, Search search);
 
   std::map<std::string, Listing> listings_;
   std::map<std::string, std::optional<Item>> objects_;
-  std::map<std::string, std::optional<Source::Deletion>> deletions_;
+  std::map<std::string, std::optional<Source::PastWrite>> past_writes_;  // by object, or by object and field
   std::map<std::string, bool> examined_;
   std::map<const Value*, const Value*> workloads_;  // the results of workload_of()
   std::set<std::string> notes_;

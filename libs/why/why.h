@@ -31,13 +31,17 @@ class Source {
   };
   // Returns nullopt if the kind is not served in this version.
   virtual std::optional<ServedKind> find_kind(const std::string& api_version, const std::string& kind) = 0;
-  struct Deletion {
+  struct PastWrite {
     std::int64_t unix_ms = 0;
     std::string user;  // may be unknown
   };
   // The recent deletion of a missing object, if the caller may see it in the history.
-  virtual std::optional<Deletion> find_deletion(const std::string& resource, const std::string& ns,
-                                                const std::string& name) = 0;
+  virtual std::optional<PastWrite> find_deletion(const std::string& resource, const std::string& ns,
+                                                 const std::string& name) = 0;
+  // The recent write that gave a field, such as "spec.template", the value that it has in `object`, if the
+  // caller may see that write in the history.
+  virtual std::optional<PastWrite> find_change(const std::string& resource, const json::Value& object,
+                                               std::string_view field) = 0;
   // If this becomes true, the rules stop, and the answer says that it is incomplete.
   virtual bool is_out_of_time() = 0;
 };

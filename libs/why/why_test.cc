@@ -11,7 +11,8 @@
 //   says TEXT           the last answer has this text in one of its strings
 //   omits TEXT          the last answer has this text in none of its strings
 //
-// It is 2027-01-01T01:00:00Z. The history has the deletion of each name that begins with "deleted".
+// It is 2027-01-01T01:00:00Z. The history has the deletion of each name that begins with "deleted". Ann has
+// made all changes.
 #include "libs/why/why.h"
 
 #include <map>
@@ -113,9 +114,12 @@ class FakeCluster : public Source {
     if (api_version != "v1") return std::nullopt;
     return ServedKind{to_lower(kind) + "s", !kWithoutNamespace.contains(kind)};
   }
-  std::optional<Deletion> find_deletion(const std::string&, const std::string&,
-                                        const std::string& name) override {
-    return name.starts_with("deleted") ? std::optional(Deletion{kNowMs - 300'000, "bob"}) : std::nullopt;
+  std::optional<PastWrite> find_deletion(const std::string&, const std::string&,
+                                         const std::string& name) override {
+    return name.starts_with("deleted") ? std::optional(PastWrite{kNowMs - 300'000, "bob"}) : std::nullopt;
+  }
+  std::optional<PastWrite> find_change(const std::string&, const Value&, std::string_view) override {
+    return PastWrite{kNowMs - 300'000, "ann"};
   }
   bool is_out_of_time() override { return hidden.contains("time"); }
 

@@ -100,7 +100,7 @@ void advise_change(Finding& finding, const Value& workload, const std::string& a
 namespace {
 
 // `working` is the latest old ReplicaSet whose pods are ready.
-void advise_rollback(Finding& finding, const Value& deployment, const Value& working) {
+void advise_rollback(Inquiry& q, Finding& finding, const Value& deployment, const Value& working) {
   constexpr std::size_t kMostChanges = 5;
   const std::string revision = std::to_string(revision_of(working));
   const api::Fields before = api::fields_of(at(working, "spec.template"));
@@ -116,9 +116,10 @@ void advise_rollback(Finding& finding, const Value& deployment, const Value& wor
   }
   if (paths.size() > kMostChanges)
     finding.because(counted(std::ssize(paths), "field") + " have changed in all.");
+  q.name_author(finding, "deployments.apps", deployment, "spec.template");
   finding.step("Go back to revision " + revision + ", whose pods are still ready.",
                command_on(deployment, "rollout undo", {"--to-revision=" + revision}));
-  finding.step("See who has made the change.", command_on(deployment, "history"));
+  finding.step("See all changes, and who has made them.", command_on(deployment, "history"));
 }
 
 }  // namespace
@@ -161,7 +162,7 @@ void check_deployment(Inquiry& q, const Value& deployment) {
                                                      : " waits for pods to become ready."));
     finding.because(is_stalled ? condition_text(progress) : "");
     if (working != nullptr)
-      advise_rollback(finding, deployment, *working);
+      advise_rollback(q, finding, deployment, *working);
     else
       finding.step("See the earlier revisions.", command_on(deployment, "rollout history"));
   } else if (!is_explained && !has_old_pods && is_true(deployment, "ReplicaFailure")) {

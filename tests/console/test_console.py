@@ -246,6 +246,35 @@ def test_scale_restart_delete_and_undo(t):
     page.press("Escape")
 
 
+def test_a_timeline_has_expired_events_and_those_of_pods(t):
+    pod = t.s.call("GET", f"{CORE}/pods?labelSelector=app=search").json()["items"][0]["metadata"]
+    about_pod = {"kind": "Pod", "namespace": "shop", "name": pod["name"], "uid": pod["uid"]}
+    t.shop.make(f"{CORE}/events", "expired", involvedObject=about_pod, reason="LongAgo")
+    t.shop.write("DELETE", f"{CORE}/events/expired", None)
+    t.shop.make(f"{CORE}/events", "present", involvedObject={"kind": "Deployment", "namespace": "shop", "name": "search"}, reason="JustNow")
+    t.page.go("#/object/deployments.apps/shop/search")
+    t.page.click("Timeline", ".tabs a")
+    t.page.shows("LongAgo", ".timeline")
+    t.page.shows(f"Pod {pod['name']}", ".timeline")
+    equal(t.page.text(".timeline").count("JustNow"), 1, "an event that the history has, too")
+
+
+def test_the_help_and_the_choice_of_a_namespace(t):
+    page = t.page
+    page.click("Pods", "nav a")
+    page.shows("in all namespaces")
+    page.type(":ns shop\n")
+    page.shows(" in shop")
+    page.run("void Object.assign(document.querySelector('header select'), {value: ''}).dispatchEvent(new Event('change'))")
+    page.shows("in all namespaces")
+    page.press("?")
+    page.shows("Next and previous row", "dialog")
+    page.press("Escape")
+    page.click("All kinds", "nav button")
+    page.type("limitr\n")
+    page.shows("Limit", "h1")
+
+
 def test_a_deletion_names_the_data_that_is_lost(t):
     page = t.page
     t.shop.make("/api/v1/persistentvolumes", "disk", spec={"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/tmp/disk"},
@@ -398,6 +427,8 @@ def test_a_token_with_few_permissions(t):
             const socket = api.openSocket('/api/v1/namespaces/shop/pods', {watch: true}, 'a.example');
             socket.onopen = socket.onerror = () => done(socket.protocol);
         }))"""), "a.example", "a WebSocket with the token among its protocols")
+        page.click("Sign out")
+        page.shows("paste a token")
 
 
 def run():

@@ -96,6 +96,20 @@ def test_undo_leaves_later_changes_alone(s):
         equal((state(), get(s, WEB)["metadata"].get("labels")), ((1, "web:1"), None), "all changes since a revision")
 
 
+def test_several_objects(s):
+    def apply(value):
+        (s.home / "set.json").write_text("".join(json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"a": value}}) for name in "abc"))
+        coxctl(s, "apply", "-f", s.home / "set.json", "--set", "s")
+    apply("1")
+    apply("2")
+    check("belongs to a set" in coxctl(s, "undo", "--dry-run"), "undo says that it takes back only a part of a set")
+    coxctl(s, "delete", "cm", "a", "b", "c")
+    coxctl(s, "undelete", "cm", "a", "b")
+    coxctl(s, "delete", "cm", "a")
+    coxctl(s, "undelete", "cm/a", "cm/c")
+    check(all(get(s, f"{CORE}/configmaps/{name}") for name in "abc"), "all objects are back")
+
+
 def test_an_owner_and_its_timeline(s):
     history(s, "web")
     with daemons(s, "controller-manager"):
@@ -126,6 +140,15 @@ def test_an_owner_and_its_timeline(s):
               ["configmap/own -n default created", "deployment.apps/web -n default created"], "the last deletion is taken back")
         equal(get(s, CORE + "/configmaps/own")["metadata"]["ownerReferences"], owned_by(get(s, WEB))["ownerReferences"], "the new owner")
         until("the pods are back", lambda: len(get(s, CORE + "/pods")["items"]) == 21)
+
+        make(s, "events", "kube-public", "far", involvedObject={"kind": "Pod", "namespace": "kube-public", "name": "p"}, reason="far")
+        until("the Events of all namespaces", lambda: re.search(r"kube-public .* pod/p .* far:", coxctl(s, "events", "--since", "2d", "-A")))
+        timeline = coxctl(s, "events", "--since", "2d")
+        check(" ours:" in timeline and " foreign:" in timeline and " far:" not in timeline, timeline)
+        grant(s, "joe", "kube-public", ["events"], ["list"])
+        equal([item["reason"] for item in ask(s, "timeline", "joe", namespace="kube-public")["items"]], ["far"], "joe's Events")
+        for ns in ("default", ""):
+            ask(s, "timeline", "joe", status=403, namespace=ns)
 
 
 def test_delete_asks_when_it_cannot_tell_what_is_lost(s):

@@ -202,9 +202,23 @@ def test_a_deleted_object_is_offered_back_with_the_user_who_began_its_deletion(s
     patch(s, f"{CORE}/services/web", {"metadata": {"finalizers": None}})
     evidence, command = wait_until("the history has the deletion", 30, offer, 0.05)
     check(evidence[0].endswith(" ago by eve."), evidence)
+    check(" by eve. If no controller" in why(s, "svc/web", status=404)["message"], "a question about the deleted object itself")
     check("deleted" not in json.dumps(why(s, "ingress/i", eve)), "a user who may not read Services learns nothing")
     shell(s, command)
     equal(s.call("GET", f"{CORE}/services/web").status, 200, "the Service after the proposed command")
+
+
+def test_a_stuck_rollout_names_the_user_who_changed_the_template(s):
+    def pods():
+        return s.call("GET", f"{CORE}/pods").json()["items"]
+    with daemons(s, "controller-manager"):
+        deploy(s, "web", pod_spec())
+        name = wait_until("the first pod", 30, pods, 0.05)[0]["metadata"]["name"]
+        add_node(s, "n", "1")
+        created(s, f"{CORE}/pods/{name}/binding", {"metadata": {"name": name}, "target": {"name": "n"}})
+        patch(s, f"{CORE}/pods/{name}/status", {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}})
+        shell(s, "coxctl set serviceaccount deploy/web missing --as eve --as-group system:masters && coxctl label deploy/web later=yes")
+        wait_until("the author", 30, lambda: " as eve." in shell(s, "coxctl why deploy/web"), 0.05)
 
 
 def test_the_objects_of_an_earlier_namespace_are_not_offered_back(s):

@@ -120,6 +120,8 @@ def test_up(m):
     m.check_release("1.0")
     m.sh("systemctl is-active coxswain; systemctl is-enabled coxswain")
     check("ready" in m.sh("coxctl cluster logs api-server"), "the journal has the log")
+    check(" Ready " in m.sh('eval "$(coxctl cluster kubeconfig)"; test -n "$KUBECONFIG"; coxctl get nodes'), "the printed kubeconfig works")
+    check("has no image 'missing'" in m.sh("coxctl cluster load missing", code=1), "load looks for the image")
 
 
 def test_sandboxes(m):

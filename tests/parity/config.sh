@@ -43,6 +43,9 @@ k config delete-user old
 k config delete-context nothing
 k config view --minify --context prod -o 'jsonpath={.current-context} {.clusters[0].cluster} {.users[0].user.token}{"\n"}'
 k config unset current-context
+k config set-cluster spare --server https://spare.example
+k config delete-cluster spare
+k config delete-cluster spare
 view --raw --kubeconfig sub/one
 view --kubeconfig two
 ls . sub

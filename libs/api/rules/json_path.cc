@@ -143,12 +143,23 @@ class Path {
       const std::size_t comma = std::min(find_outside(inside, ",", from), inside.size());
       const std::string_view part = trim(inside.substr(from, comma - from));
       COX_ASSIGN_OR_RETURN(const Nodes found,
-                           is_quoted(part) ? field(nodes, unquoted(part)) : slice(nodes, part));
+                           is_quoted(part) ? quoted_field(nodes, part) : slice(nodes, part));
       if (from > 0 && !spend(nodes.size())) return bad("the path takes too many steps");
       out.insert(out.end(), found.begin(), found.end());
       from = comma + 1;
     }
     return out;
+  }
+
+  // As in Kubernetes, ['a.b'] is the path .a.b. But a field whose name is "a.b" comes first.
+  Result<Nodes> quoted_field(const Nodes& nodes, std::string_view quoted) {
+    const std::string name = unquoted(quoted);
+    const auto has_it = [&](const json::Value* node) { return node->find(name) != nullptr; };
+    const bool may_be_path = name.contains('.') && name.find_first_of(" [") == name.npos;
+    if (!may_be_path || depth_ >= kMaxFilterDepth || std::ranges::any_of(nodes, has_it))
+      return field(nodes, name);
+    const std::string path = "." + std::string(quoted.substr(1, quoted.size() - 2));
+    return Path(path, steps_left_, depth_ + 1, needs_fields_).eval(nodes);
   }
 
   static bool is_quoted(std::string_view text) {
@@ -170,7 +181,7 @@ class Path {
         return bad("'" + std::string(inside) + "' is not an index");
       numbers.push_back(number);
     }
-    if (numbers.size() == 1 && !numbers[0]) return bad("'" + std::string(inside) + "' is not an index");
+    if (inside.empty()) numbers = {0};  // as in Kubernetes, [] is the first item
     const std::int64_t stride = numbers.size() == 3 ? numbers[2].value_or(1) : 1;
     if (stride <= 0) return bad("the step in '" + std::string(inside) + "' must be above 0");
     Nodes out;

@@ -145,6 +145,7 @@ struct WordSearch::Walk {
   static constexpr std::size_t kMostMatches = 32, kMostPathBytes = 400;
 
   void add(std::string_view key, std::string_view text, bool is_key) {
+    if (finds_members) return;
     const Result<json::Value> parsed = json::parse(text);
     if (!parsed.ok()) return;
     const std::string value = parsed->is_string() ? parsed->as_string() : std::string(text);
@@ -157,11 +158,22 @@ struct WordSearch::Walk {
     found.push_back(std::move(match));
   }
 
+  // `text` is the value of the member at `path`.
+  void add_member(std::string_view key, std::string_view text) {
+    std::string dotted = "." + to_lower(path);
+    std::ranges::replace(dotted, '[', '.');
+    if (dotted.ends_with(']')) dotted.pop_back();
+    if (!dotted.ends_with("." + search.key_) || text.starts_with('{') || text.starts_with('[')) return;
+    const Result<json::Value> parsed = json::parse(text);
+    const std::string value = parsed.ok() && parsed->is_string() ? parsed->as_string() : std::string(text);
+    const MatchType type = type_of_field(path, key);
+    if (iequals(value, search.value_)) found.push_back({type.whole, type.name, path, value});
+  }
+
   bool contains_word(std::string_view text) {
     if (next_hit != nullptr && next_hit >= text.data()) return next_hit < text.data() + text.size();
     const std::string_view rest(text.data(), static_cast<std::size_t>(end - text.data()));
-    const std::string_view bare = std::string_view(search.quoted_).substr(1, search.quoted_.size() - 2);
-    next_hit = rest.data() + std::min(find_ignoring_case(rest, bare), rest.size());
+    next_hit = rest.data() + std::min(find_ignoring_case(rest, wanted), rest.size());
     return next_hit < text.data() + text.size();
   }
 
@@ -181,6 +193,7 @@ struct WordSearch::Walk {
               .append(utf8_start(name, 256))
               .append(is_map ? "]" : "");
         if (!only_repeats(path)) {
+          if (finds_members) add_member(is_map ? "" : name, text.substr(value, behind - value));
           if (is_map) add("", text.substr(at, name.size() + 2), true);
           visit(text.substr(value, behind - value), is_map ? "" : name, depth + 1);
         }
@@ -207,13 +220,25 @@ struct WordSearch::Walk {
   }
 
   const WordSearch& search;
+  const std::string_view wanted;  // the text of the word, or one of member_texts_
+  const bool finds_members;
   const char* const end;
   const char* next_hit = nullptr;  // the walk only moves forward, so each byte is searched once
   std::string path{};
   std::vector<WordMatch> found{};
 };
 
-WordSearch::WordSearch(std::string_view word) : word_(to_lower(word)) { json::write_string(word_, quoted_); }
+WordSearch::WordSearch(std::string_view word) : word_(to_lower(word)) {
+  json::write_string(word_, quoted_);
+  const std::size_t equals = word_.find('=');
+  if (equals == kAbsent || equals == 0) return;
+  key_ = word_.substr(0, equals);
+  value_ = word_.substr(equals + 1);
+  // A dot may be a part of the key, as in "a.io/tier", or of a path, as in "status.phase".
+  const std::string key_end = key_.substr(key_.rfind('.') + 1) + "\":";
+  json::write_string(value_, member_texts_.emplace_back(key_end));
+  if (value_ == "true" || value_ == "false" || parse_int64(value_)) member_texts_.push_back(key_end + value_);
+}
 
 int WordSearch::score_of_name(std::string_view name) const {
   const std::size_t at = find_ignoring_case(name, word_);
@@ -221,6 +246,9 @@ int WordSearch::score_of_name(std::string_view name) const {
 }
 
 bool WordSearch::may_be_in(std::string_view stored, bool as_whole, const char* next) const {
+  for (const std::string& member : member_texts_) {
+    if (find_ignoring_case(stored, member, next) != kAbsent) return true;
+  }
   const std::string_view word = as_whole ? quoted_ : std::string_view(quoted_).substr(1, quoted_.size() - 2);
   const std::size_t at = find_ignoring_case(stored, word, next);
   if (at == kAbsent) return false;
@@ -231,11 +259,17 @@ bool WordSearch::may_be_in(std::string_view stored, bool as_whole, const char* n
 
 std::vector<WordMatch> WordSearch::matches_in(std::string_view stored) const {
   constexpr std::size_t kBest = 3;
-  Walk walk{*this, stored.data() + stored.size()};
-  walk.visit(stored, "", 0);
-  std::ranges::stable_sort(walk.found, std::greater(), &WordMatch::score);
-  if (walk.found.size() > kBest) walk.found.resize(kBest);
-  return std::move(walk.found);
+  std::vector<WordMatch> found;
+  const auto search = [&](std::string_view wanted, bool finds_members) {
+    Walk walk{*this, wanted, finds_members, stored.data() + stored.size()};
+    walk.visit(stored, "", 0);
+    std::ranges::move(walk.found, std::back_inserter(found));
+  };
+  search(std::string_view(quoted_).substr(1, quoted_.size() - 2), false);
+  for (const std::string& member : member_texts_) search(member, true);
+  std::ranges::stable_sort(found, std::greater(), &WordMatch::score);
+  if (found.size() > kBest) found.resize(kBest);
+  return found;
 }
 
 }  // namespace coxswain::registry::insight

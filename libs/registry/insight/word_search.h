@@ -1,4 +1,5 @@
-// Finds a word in the stored text of an object, and says in which field it is. Pure.
+// Finds a word in the stored text of an object, and says in which field it is. A word such as "app=web" also
+// finds the labels and fields with this key and value. Pure.
 #pragma once
 
 #include <string>
@@ -33,6 +34,9 @@ class WordSearch {
   struct Walk;
   std::string word_;    // in lower case
   std::string quoted_;  // as JSON writes it
+  // For KEY=VALUE: both parts, and the texts with which JSON would write the end of such a member.
+  std::string key_, value_;
+  std::vector<std::string> member_texts_;
 };
 
 }  // namespace coxswain::registry::insight

@@ -39,6 +39,14 @@ TEST_CASE("a match names its field") {
       {"10.0.0.20", "95 address status.podIP 10.0.0.20"},
       {"8443", "40 field spec.containers[1].port 8443"},
       {"\"hi\"", "30 field spec.containers[1].args[0] ...say \"hi\"..."},
+      {"app=Cart", "65 label metadata.labels[app] cart"},
+      {"a.io/tier=x", "65 label metadata.labels[a.io/tier] x"},
+      {"status.podIP=10.0.0.20", "95 address status.podIP 10.0.0.20"},
+      {"port=8443", "40 field spec.containers[1].port 8443"},
+      {"port=844", ""},
+      {"pp=cart", ""},
+      {"app=car", ""},
+      {"spec.podIP=10.0.0.20", ""},
       {"nthree", ""},
       {"shop", ""},
       {"helm", ""},
@@ -53,6 +61,7 @@ TEST_CASE("a match names its field") {
   }
   CHECK_FALSE(WordSearch("shop").may_be_in(pod));
   CHECK(WordSearch("car").may_be_in(pod));
+  CHECK(WordSearch("app=cart").may_be_in(pod, true));
   CHECK_FALSE(WordSearch("car").may_be_in(pod, true));
 }
 

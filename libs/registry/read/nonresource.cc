@@ -34,8 +34,7 @@ namespace coxswain::registry {
 namespace {
 
 void respond_version(const CallPtr& call) {
-  const std::string_view own = std::string_view(kVersion).substr(1);  // strips the "v"
-  const std::string version = std::string(kKubernetesVersion) + "+coxswain." + std::string(own);
+  const std::string version = version_with_kubernetes();
   respond_json(call, 200,
                json::Value::object(
                    {{"major", kKubernetesRelease.substr(0, 1)},

@@ -56,6 +56,11 @@ def test_top(c):
 
     wait_until("kubectl top shows plausible numbers", 90, lambda: is_plausible(c.kubectl))
     wait_until("coxctl top does, too", 90, lambda: is_plausible(lambda *arguments: coxctl(c, *arguments)))
+    table = coxctl(c, "top", "pod", "--containers", "--requests", *N).replace("<none>", "-1")
+    cpu, _, request, share, *memory = numbers(table, "burns")
+    check([request, share, memory] == [20, cpu * 5, [0, -1]], f"the requests in {table}")
+    check(numbers(coxctl(c, "top", "pod", pod, "--requests", *N).replace("<none>", "-1"), pod)[2] == 21, "the request of the pod")
+    check(numbers(coxctl(c, "top", "node", "--requests"), NODE)[4] >= 21, "the requests on the node")
     check(pod in c.kubectl("get", "podmetrics", *N), "kubectl get podmetrics")
     text = c.kubectl("get", "--raw", f"/api/v1/nodes/{NODE}/proxy/metrics/resource")
     check(f'container_cpu_usage_seconds_total{{container="burns",namespace="{NS}",pod="{pod}"}}' in text, text)

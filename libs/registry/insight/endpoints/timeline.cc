@@ -64,6 +64,24 @@ api::ApiResult<Family> family_of(const Request& request, Past& past, const PastO
   return family;
 }
 
+json::Value event_item(const archive::Change& change, const json::Value& event, json::Value object) {
+  const auto shown = [&event](std::initializer_list<std::string_view> path) {
+    return std::string(utf8_start(event.get_string_path(path), 1'024));
+  };
+  const json::Value* series = json::object_at(event, "series");
+  const std::string source = shown({"source", "component"});
+  return json::Value::object(
+      {{"revision", change.revision},
+       {"time", format_rfc3339_micro(change.unix_ms)},
+       {"type", "event"},
+       {"object", std::move(object)},
+       {"eventType", shown({"type"})},
+       {"reason", shown({"reason"})},
+       {"message", shown({"message"})},
+       {"count", std::max<std::int64_t>(1, (series != nullptr ? *series : event).get_int("count"))},
+       {"source", source.empty() ? shown({"reportingComponent"}) : source}});
+}
+
 // Returns null unless the Event is about the family.
 json::Value timeline_event(const archive::Change& change, const PastObject& root, const Family& family) {
   const std::string_view text = change.after->value;
@@ -82,22 +100,7 @@ json::Value timeline_event(const archive::Change& change, const PastObject& root
   // The user of another namespace can write Events about any object, but must give it some namespace.
   const std::string ns = object.get_string("namespace");
   if (part("namespace") != ns || (!ns.empty() && split_key(change.key()).ns != ns)) return {};
-  const json::Value event = object_of(*change.after);
-  const auto shown = [&event](std::initializer_list<std::string_view> path) {
-    return std::string(utf8_start(event.get_string_path(path), 1'024));
-  };
-  const json::Value* series = json::object_at(event, "series");
-  const std::string source = shown({"source", "component"});
-  return json::Value::object(
-      {{"revision", change.revision},
-       {"time", format_rfc3339_micro(change.unix_ms)},
-       {"type", "event"},
-       {"object", std::move(object)},
-       {"eventType", shown({"type"})},
-       {"reason", shown({"reason"})},
-       {"message", shown({"message"})},
-       {"count", std::max<std::int64_t>(1, (series != nullptr ? *series : event).get_int("count"))},
-       {"source", source.empty() ? shown({"reportingComponent"}) : source}});
+  return event_item(change, object_of(*change.after), std::move(object));
 }
 
 // Returns null for an update that has changed only the status or bookkeeping.
@@ -123,70 +126,129 @@ json::Value timeline_change(const archive::Change& change, const Kind& kind) {
   return item;
 }
 
-api::ApiResult<json::Value> answer_timeline(const Request& request) {
-  Reader& reader = request.reader;
-  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
-  COX_ASSIGN_OR_RETURN(const PastObject root, past.object());
-  const std::string since = request.query.text("since");
-  const std::optional<std::int64_t> since_ms =
-      parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms);
-  if (!since_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
-  ChangeFilter objects(past, reader, nullptr, root.ns),
-      events(past, reader, reader.kind_of("v1", "Event"), root.ns);
-  events.add_notes();
-  COX_ASSIGN_OR_RETURN(const Family family, family_of(request, past, root, objects, *since_ms));
-  TextSet shown_events;  // a repeated Event is shown once, at its last time
-  archive::Query query{.prefix = "/registry/", .since_ms = *since_ms};
+// Adds to `answer` the items that `item_of` makes of the changes, as far as they fit. `item_of` returns null
+// to skip a change.
+api::ApiResult<json::Value> add_items(const Request& request, Past& past, archive::Query query,
+                                      json::Value answer,
+                                      const std::function<json::Value(const archive::Change&)>& item_of) {
   if (const std::int64_t upto = request.query.number("upto"); upto > 0) query.upto = upto;
-  query.wanted = [&](std::string_view key, archive::ChangeType type) {
-    return family.keys.contains(key) ||
-           (type != archive::ChangeType::kDeleted && events.folder_of(key).kind != nullptr &&
-            !shown_events.contains(key));
-  };
   json::Array items;
   std::size_t bytes = 0;
   std::optional<store::Revision> next;
-  COX_ASSIGN_OR_RETURN(
-      const archive::Coverage coverage, past.unfiltered_changes(query, [&](const archive::Change& change) {
-        const std::string_view key = change.key(),
-                               text = (change.after != nullptr ? change.after : change.before)->value;
-        const bool is_event = !family.keys.contains(key), is_root = key == root.query.prefix;
-        const ChangeFilter::Folder folder = is_root ? ChangeFilter::Folder{root.kind, root.query.after}
-                                                    : (is_event ? events : objects).folder_of(key);
-        if (folder.kind == nullptr || change.revision <= folder.after || text.empty()) return true;
-        if (is_event ? shown_events.contains(key) : !is_root && !family.by_uid.contains(uid_text(text)))
-          return true;
-        json::Value item =
-            is_event ? timeline_event(change, root, family) : timeline_change(change, *folder.kind);
-        if (item.is_null()) return true;
-        if (std::ssize(items) >= request.query.number("limit") ||
-            (bytes += json::write(item).size()) > kMostTimelineBytes) {
-          next = change.revision;
-          return false;
-        }
-        if (is_event) shown_events.emplace(key);
-        items.push_back(std::move(item));
-        return true;
-      }));
-  json::Value answer = json::Value::object({{"object", reference_to(*root.kind, root.ns, root.name)}});
+  const auto add = [&](const archive::Change& change) {
+    json::Value item = item_of(change);
+    if (item.is_null()) return true;
+    if (std::ssize(items) >= request.query.number("limit") ||
+        (bytes += json::write(item).size()) > kMostTimelineBytes) {
+      next = change.revision;
+      return false;
+    }
+    items.push_back(std::move(item));
+    return true;
+  };
+  COX_ASSIGN_OR_RETURN(const archive::Coverage coverage, past.unfiltered_changes(std::move(query), add));
   answer.set("items", std::move(items));
   if (next || coverage.stopped_at) answer.set("next", next ? *next : *coverage.stopped_at);
   past.add_coverage(answer);
   return answer;
 }
 
+api::ApiResult<json::Value> timeline_of_object(const Request& request, Past& past, std::int64_t since_ms) {
+  Reader& reader = request.reader;
+  COX_ASSIGN_OR_RETURN(const PastObject root, past.object());
+  ChangeFilter objects(past, reader, nullptr, root.ns),
+      events(past, reader, reader.kind_of("v1", "Event"), root.ns);
+  events.add_notes();
+  COX_ASSIGN_OR_RETURN(const Family family, family_of(request, past, root, objects, since_ms));
+  TextSet shown_events;  // a repeated Event is shown once, at its last time
+  archive::Query query{.prefix = "/registry/", .since_ms = since_ms};
+  query.wanted = [&](std::string_view key, archive::ChangeType type) {
+    return family.keys.contains(key) ||
+           (type != archive::ChangeType::kDeleted && events.folder_of(key).kind != nullptr &&
+            !shown_events.contains(key));
+  };
+  const auto item_of = [&](const archive::Change& change) -> json::Value {
+    const std::string_view key = change.key(),
+                           text = (change.after != nullptr ? change.after : change.before)->value;
+    const bool is_event = !family.keys.contains(key), is_root = key == root.query.prefix;
+    const ChangeFilter::Folder folder = is_root ? ChangeFilter::Folder{root.kind, root.query.after}
+                                                : (is_event ? events : objects).folder_of(key);
+    if (folder.kind == nullptr || change.revision <= folder.after || text.empty()) return {};
+    if (is_event ? shown_events.contains(key) : !is_root && !family.by_uid.contains(uid_text(text)))
+      return {};
+    json::Value item =
+        is_event ? timeline_event(change, root, family) : timeline_change(change, *folder.kind);
+    if (is_event && !item.is_null()) shown_events.emplace(key);
+    return item;
+  };
+  return add_items(request, past, query,
+                   json::Value::object({{"object", reference_to(*root.kind, root.ns, root.name)}}), item_of);
+}
+
+// The Events of a namespace, or of all namespaces.
+api::ApiResult<json::Value> timeline_of_events(const Request& request, Past& past, std::int64_t since_ms) {
+  Reader& reader = request.reader;
+  const Kind& kind = *reader.kind_of("v1", "Event");
+  const std::string ns = request.query.text("namespace");
+  if (ns.contains('/')) return api::bad_request("a namespace may not contain a slash");
+  if (!reader.may("list", kind, ns)) return reader.refusal("list", kind, ns, "");
+  ChangeFilter events(past, reader, &kind, ns);
+  TextSet shown;
+  archive::Query query{.prefix = key_prefix(*kind.resource, ns), .since_ms = since_ms};
+  query.wanted = [&](std::string_view key, archive::ChangeType type) {
+    return type != archive::ChangeType::kDeleted && events.folder_of(key).kind != nullptr &&
+           !shown.contains(key);
+  };
+  return add_items(request, past, query, json::Value::object(),
+                   [&](const archive::Change& change) -> json::Value {
+                     if (change.revision <= events.folder_of(change.key()).after ||
+                         change.after->value.empty() || !shown.emplace(change.key()).second)
+                       return {};
+                     const json::Value event = object_of(*change.after);
+                     const auto part = [&](std::string_view name) {
+                       return std::string(utf8_start(event.get_string_path({"involvedObject", name}), 256));
+                     };
+                     // The writer of an Event can name any object, so the namespace is that of the Event.
+                     return event_item(change, event,
+                                       json::Value::object({{"apiVersion", part("apiVersion")},
+                                                            {"kind", part("kind")},
+                                                            {"namespace", split_key(change.key()).ns},
+                                                            {"name", part("name")}}));
+                   });
+}
+
+api::ApiResult<json::Value> answer_timeline(const Request& request) {
+  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
+  const std::string since = request.query.text("since");
+  const std::optional<std::int64_t> since_ms =
+      parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms);
+  if (!since_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+  const bool has_name = !request.query.text("name").empty();
+  if (request.query.text("kind").empty() == has_name)
+    return api::bad_request("give both `kind` and `name` of an object, or neither");
+  return has_name ? timeline_of_object(request, past, *since_ms)
+                  : timeline_of_events(request, past, *since_ms);
+}
+
 }  // namespace
 
 Endpoint make_timeline() {
-  return {.name = "timeline",
-          .help = "Lists the Events and changes of an object and its dependents, the newest first.",
-          .parameters = parameters_of_object(
-              {text_parameter("since", "An age such as 2h or 3d, or a time in RFC 3339. The default is 1d."),
-               number_parameter("limit", "The number of items.", 200, 2'000),
-               number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
-                                INT64_MAX)}),
-          .answer = answer_timeline,
-          .reads_history = true};
+  return {
+      .name = "timeline",
+      .help =
+          "Lists the Events and changes of an object and its dependents, or all Events, the newest first.",
+      .parameters =
+          {text_parameter("kind", "The kind of the object."),
+           text_parameter("namespace", "Its namespace, if its kind has namespaces."),
+           text_parameter(
+               "name",
+               "Its name. Without an object, all Events of the namespace or of the cluster are listed."),
+           text_parameter("since", "An age such as 2h or 3d, or a time in RFC 3339. The default is 1d."),
+           number_parameter("limit", "The number of items.", 200, 2'000),
+           number_parameter("upto", "The newest revision to show, such as `next` of an answer.", 0,
+                            INT64_MAX)},
+      .answer = answer_timeline,
+      .reads_history = true};
 }
 
 }  // namespace coxswain::registry::insight

@@ -82,12 +82,23 @@ class Undoing {
                                 {"fields", fields},
                                 {"omittedFields", paths.size() - fields.size()},
                                 {"conflicts", json::list_of_strings(conflicts)},
+                                {"notes", notes()},
                                 {"steps", steps}});
   }
 
   bool is_empty() const { return changes_.empty(); }
 
  private:
+  json::Array notes() const {
+    if (wanted_ == now_ ||
+        now_.find_path({"metadata", "labels", "applyset.kubernetes.io/part-of"}) == nullptr)
+      return {};
+    return {json::Value::object({{"object", reference_to(*object_.kind, object_.ns, object_.name)},
+                                 {"text",
+                                  "belongs to a set, whose other objects stay as they are. To take back the "
+                                  "whole set, apply its earlier files"}})};
+  }
+
   const PastObject& object_;
   const store::EntryPtr current_;
   OldSecrets secrets_;

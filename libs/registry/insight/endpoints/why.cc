@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/json/paths.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
 #include "libs/registry/insight/undo_plans.h"
@@ -63,39 +64,66 @@ class CallersObjects : public why::Source {
     return ServedKind{name_of_kind(*entry), entry->resource->namespaced};
   }
 
-  // The answer is useful without this, so the search is short, and its failures are ignored.
-  std::optional<Deletion> find_deletion(const std::string& resource, const std::string& ns,
-                                        const std::string& name) override {
-    constexpr std::int64_t kSearchMs = 20;
-    const auto kind = reader_.kind_named(resource);
-    api::ApiResult<Past> past = Past::open(request_);
-    if (!kind.ok() || !past.ok() || (ns + name).contains('/')) return std::nullopt;
-    const std::optional<store::Revision> after = past->visible_after(**kind, ns, name);
-    const store::EntryPtr home = reader_.unfiltered_get(*reader_.kind_of("v1", "Namespace"), "", ns);
-    if (!after || home == nullptr) return std::nullopt;
-    // undelete refuses the objects of an earlier namespace with this name.
-    const archive::Query query{.prefix = object_key(*(*kind)->resource, ns, name),
-                               .is_key = true,
-                               .after = std::max(*after, home->create_revision),
-                               .is_late = [end_ms = system_clock().now_ms() + kSearchMs] {
-                                 return system_clock().now_ms() > end_ms;
-                               }};
-    std::optional<Deletion> found;
+  std::optional<PastWrite> find_deletion(const std::string& resource, const std::string& ns,
+                                         const std::string& name) override {
+    std::optional<PastWrite> found;
     bool is_gone = false;
     // The newest change may only have removed a finalizer, so the search goes on to the request that began
     // the deletion.
-    static_cast<void>(past->unfiltered_changes(query, [&](const archive::Change& change) {
+    search_history(resource, ns, name, [&](const archive::Change& change) {
       is_gone |= change.type() == archive::ChangeType::kDeleted;
       if (!is_gone || !check_readable(change).ok()) return false;
       if (begins_deletion(change)) found = {change.unix_ms, user_of(change)};
       return !found;
-    }));
+    });
+    return found;
+  }
+
+  std::optional<PastWrite> find_change(const std::string& resource, const json::Value& object,
+                                       std::string_view field) override {
+    const auto has_present_value = [&](const store::Entry& version) {
+      const api::ApiResult<json::Value> parsed = decode_stored(version);
+      return parsed.ok() && json::at(*parsed, field) == json::at(object, field);
+    };
+    std::optional<PastWrite> found;
+    search_history(resource, object.get_string_path({"metadata", "namespace"}),
+                   object.get_string_path({"metadata", "name"}), [&](const archive::Change& change) {
+                     if (change.before == nullptr || change.after == nullptr || !check_readable(change).ok())
+                       return false;
+                     if (has_present_value(*change.before)) return true;
+                     // If the history lacks the write that we look for, this is an older one.
+                     if (has_present_value(*change.after)) found = {change.unix_ms, user_of(change)};
+                     return false;
+                   });
     return found;
   }
 
   bool is_out_of_time() override { return reader_.is_out_of_time(); }
 
  private:
+  // Visits the changes of an object that the caller may see, the newest first. The answer is useful without
+  // them, so the search is short, and its failures are ignored.
+  void search_history(const std::string& resource, const std::string& ns, const std::string& name,
+                      const archive::Visit& visit) {
+    constexpr std::int64_t kSearchMs = 20;
+    const auto kind = reader_.kind_named(resource);
+    api::ApiResult<Past> past = Past::open(request_);
+    if (!kind.ok() || !past.ok() || (ns + name).contains('/')) return;
+    const std::optional<store::Revision> after = past->visible_after(**kind, ns, name);
+    const store::EntryPtr home = reader_.unfiltered_get(*reader_.kind_of("v1", "Namespace"), "", ns);
+    if (!after || home == nullptr) return;
+    const auto is_late = [end_ms = system_clock().now_ms() + kSearchMs] {
+      return system_clock().now_ms() > end_ms;
+    };
+    // undelete refuses the objects of an earlier namespace with this name.
+    const archive::Query query{.prefix = object_key(*(*kind)->resource, ns, name),
+                               .is_key = true,
+                               .after = std::max(*after, home->create_revision),
+                               .is_late = is_late};
+    static_cast<void>(past->unfiltered_changes(
+        query, [&](archive::Change& change) { return visit(change) && !is_late(); }));
+  }
+
   const Request& request_;
   Reader& reader_;
   Entries held_;
@@ -120,7 +148,14 @@ api::ApiResult<json::Value> explain_subject(const Request& request) {
     // Many users may read what is in their namespace, but not the Namespace itself.
     answer = why::explain_namespace(ns, objects, request.now_unix_ms);
   } else {
-    return entry.error();
+    api::Status error = entry.error();
+    if (const auto deletion = error.code == 404 && kind->resource->namespaced
+                                  ? objects.find_deletion(kind_name, ns, name)
+                                  : std::nullopt)
+      error.message += ": it was deleted at " + format_rfc3339(deletion->unix_ms) +
+                       (deletion->user.empty() ? "" : " by " + deletion->user) +
+                       ". If no controller replaces it, `coxctl undelete` can bring it back";
+    return error;
   }
   answer.set("object", reference_to(*kind, ns, name));
   return answer;
