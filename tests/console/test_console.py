@@ -261,7 +261,7 @@ def test_a_timeline_has_expired_events_and_those_of_pods(t):
 
 def test_the_help_and_the_choice_of_a_namespace(t):
     page = t.page
-    page.click("Pods", "nav a")
+    page.go("#/list/pods")
     page.shows("in all namespaces")
     page.type(":ns shop\n")
     page.shows(" in shop")

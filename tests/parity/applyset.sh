@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # kubectl has --applyset only with this variable.
 export KUBECTL_APPLYSET=true
-for name in a b; do "$KUBECTL" create configmap $name --dry-run=client -o json >$name.json; done
+for name in a b; do echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"'$name'"}}' >$name.json; done
 k apply -n applyset -f a.json --applyset=shop
 k apply -n applyset -f a.json --applyset=shop --prune -l a=b
 k apply -n applyset -f a.json --applyset=shop --prune --all
