@@ -329,6 +329,8 @@ def test_secrets_are_hidden_and_names_are_only_text(t):
     page.click("Show values")
     page.shows("correct-horse")
     t.shop.write("POST", ROLES, {"metadata": {"name": HOSTILE, "annotations": {"note": "<script>alert(1)</script>"}}})
+    page.go("#/overview?namespace=shop")
+    page.shows("shop")
     page.type("/onerror\n")
     page.shows(HOSTILE, "h1")
     page.click("annotation", "summary")
