@@ -52,7 +52,10 @@ std::vector<std::string> audit_row(const json::Value& event) {
 }
 
 void print_audit_events(const json::Array& events) {
-  if (events.empty()) return complain("The audit log has no such request. Try -A, --reads or --refused.\n");
+  if (events.empty())
+    return complain(
+        "The audit log has no such request. Reads appear only with --reads, refusals with --refused, and "
+        "other namespaces with -A.\n");
   std::vector<std::vector<std::string>> rows = {
       {"TIME", "USER", "VERB", "NAMESPACE", "OBJECT", "CODE", "FROM", "CLIENT"}};
   std::set<std::string> shown;  // a stream has one event for its start and one for its end
@@ -124,7 +127,7 @@ Command audit_command() {
   auto o = std::make_shared<AuditOptions>();
   return {
       .name = "audit",
-      .summary = "Show who changed an object, when, and from where",
+      .summary = "Search the audit log: who sent which request, when, and from where",
       .examples =
           "Examples:\n  coxctl audit deployment/web\n  coxctl audit secret/db --reads\n  coxctl audit --by "
           "alice --refused\n\n"

@@ -138,7 +138,7 @@ int run_history(const GlobalOptions& global, const HistoryOptions& options) {
 Command history_command() {
   auto o = std::make_shared<HistoryOptions>();
   return {.name = "history",
-          .summary = "Show who changed an object, when and how, or show an earlier version",
+          .summary = "Show who changed or deleted an object, and how, or show an earlier version",
           .examples =
               "Examples:\n  coxctl history deployment/web\n  coxctl history deployment/web @2h\n"
               "  coxctl history --deleted -A\n  coxctl history configmaps --since 30m\n\n"

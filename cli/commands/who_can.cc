@@ -1,5 +1,6 @@
 #include <map>
 
+#include "cli/colour.h"
 #include "cli/command.h"
 #include "cli/errors.h"
 #include "cli/insight.h"
@@ -80,6 +81,8 @@ int run_who_can(const GlobalOptions& global, const WhoCanOptions& options) {
     return 0;
   }
   print_grants(json::list_at(*answer, "grants"), options.verb.contains(','));
+  if (options.verb == "get" && options.kind.starts_with("secret") && stderr_is_terminal())
+    complain("The verbs list and watch reveal the values of Secrets, too: ask for get,list,watch.\n");
   print_insight_notes(*answer, "Name a namespace or an object.");
   return 0;
 }
