@@ -15,7 +15,8 @@ def one_line(code, lines, *words):
 
 def test_wrong_starts(s):
     one_line(*s.run_once(port=s.port), str(s.port), "in use")
-    before = {p: p.read_bytes() for p in s.data.rglob("*") if p.is_file() and not {"store", "history"} & set(p.parts)}
+    written_by_the_first = {"store", "STORE", "history"}
+    before = {p: p.read_bytes() for p in s.data.rglob("*") if p.is_file() and not written_by_the_first & set(p.parts)}
     one_line(*s.run_once(data=s.data), "another process")
     equal([p.name for p, was in before.items() if p.read_bytes() != was], [], "files that it changed")
     blocked = s.home / "file"
