@@ -5,8 +5,13 @@ import threading
 
 from server import *
 
+
+def whole(body):
+    return b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
+
+
 EMPTY = b'{"kind":"Status"}'
-WHOLE = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(EMPTY), EMPTY)
+WHOLE = whole(EMPTY)
 
 
 def coxctl(s, *arguments, **environment):
@@ -55,9 +60,20 @@ def test_odd_answers_have_the_same_outcome_as_with_libcurl(s):
 def test_the_version_of_the_server_is_compared_on_request(s):
     equal(coxctl(s, "--match-server-version", "get", "namespaces").returncode, 0, "the exit code with the same version")
     other = b'{"gitVersion":"v1.20.0"}'
-    with scripted(s, [b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(other), other)]) as (server, seen):
+    with scripted(s, [whole(other)]) as (server, seen):
         done = coxctl(s, server, "--match-server-version", "delete", "pod", "a")
     equal((done.returncode, b"(v1.20.0) differs" in done.stderr, seen), (1, True, [[b"GET /version HTTP/1.1"]]), "the outcome with another version")
+
+
+def test_explain_reads_openapi_v2_if_the_server_has_no_other(s):
+    document = json.dumps({"definitions": {"Pod": {
+        "description": "An old pod.", "x-kubernetes-group-version-kind": [{"group": "", "version": "v1", "kind": "Pod"}]}}}).encode()
+    aggregated = {"Accept": "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"}
+    answers = [whole(s.call("GET", path, headers=aggregated).body) for path in ("/api", "/apis")]
+    answers += [WHOLE.replace(b"200 OK", b"404 Not Found"), whole(document)]
+    with scripted(s, answers) as (server, seen):
+        done = coxctl(s, server, "explain", "pods")
+    check(b"An old pod." in done.stdout, f"{done.stderr} after {seen}")
 
 
 def test_a_connection_is_used_again_and_replaced_when_the_server_drops_it(s):
