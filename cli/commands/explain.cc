@@ -1,8 +1,8 @@
-#include "cli/explain.h"
+#include "cli/explain/explain.h"
 
 #include "cli/command.h"
 #include "cli/errors.h"
-#include "cli/explain_v2.h"
+#include "cli/explain/explain_v2.h"
 #include "cli/objects.h"
 #include "cli/openapi.h"
 #include "libs/common/base/strings.h"

@@ -1,8 +1,8 @@
-#include "cli/explain.h"
+#include "cli/explain/explain.h"
 
 #include <algorithm>
 
-#include "cli/field_list.h"
+#include "cli/explain/field_list.h"
 #include "cli/terminal.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"

@@ -1,8 +1,8 @@
-#include "cli/explain_v2.h"
+#include "cli/explain/explain_v2.h"
 
 #include <algorithm>
 
-#include "cli/field_list.h"
+#include "cli/explain/field_list.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::cli {

@@ -1,4 +1,4 @@
-#include "cli/field_list.h"
+#include "cli/explain/field_list.h"
 
 #include <algorithm>
 #include <set>
@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kMostDepth = 100;
 constexpr std::size_t kMostBytes = 32 << 20;
-constexpr std::size_t kBytesOfVisit = 256;  // so there are at most 130,000 fields; a Pod has about 1,300
+constexpr std::size_t kBytesOfVisit = 256;  // so a list has at most about 130,000 fields
 
 }  // namespace
 
@@ -38,7 +38,8 @@ bool FieldList::spend(std::size_t bytes) {
 
 std::vector<FieldList::Field> FieldList::fields_of(const json::Value& schema, std::size_t depth) {
   const json::Value* properties = json::object_at(schema, "properties");
-  if (properties == nullptr || !spend(depth > kMostDepth ? kMostBytes + 1 : 0)) return {};
+  if (properties == nullptr) return {};
+  if (depth > kMostDepth) spend(kMostBytes);  // a list that is too deep fails like one that is too long
   std::set<std::string_view> required;
   for (const json::Value& name : json::list_at(schema, "required")) {
     const std::string_view text = name.is_string() ? std::string_view(name.as_string()) : "";

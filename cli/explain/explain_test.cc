@@ -1,8 +1,8 @@
-#include "cli/explain.h"
+#include "cli/explain/explain.h"
 
 #include <catch2/catch.hpp>
 
-#include "cli/explain_v2.h"
+#include "cli/explain/explain_v2.h"
 
 namespace coxswain::cli {
 namespace {
