@@ -215,6 +215,10 @@ std::optional<Selected> select_objects(const GlobalOptions& global, const Select
   return *std::move(selected);
 }
 
+int fail_without_objects(const Selected& selected, const std::string& command) {
+  return selected.code != 0 ? 1 : fail_usage("no objects passed to " + command);
+}
+
 Result<std::vector<Manifest>> read_selected_files(const Selection& selection) {
   COX_ASSIGN_OR_RETURN(const api::LabelSelector selector,
                        api::LabelSelector::parse(selection.label_selector));

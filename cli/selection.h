@@ -79,6 +79,9 @@ struct Selected : ObjectSession {
 // Prints the error and returns nothing when the arguments are wrong: the command then ends with exit code 1.
 std::optional<Selected> select_objects(const GlobalOptions& global, const Selection& selection,
                                        Want want = Want::kLive);
+// For a command that needs objects, and has none. Says so, unless an error has already explained it.
+// Returns 1.
+int fail_without_objects(const Selected& selected, const std::string& command);
 
 // The objects in the files, without those that -l does not match. Needs no server.
 Result<std::vector<Manifest>> read_selected_files(const Selection& selection);

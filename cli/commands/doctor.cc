@@ -37,7 +37,7 @@ std::string examine_chosen_cluster(GlobalOptions global, const std::string& data
       return "";
     }
   }
-  global.match_server_version = false;  // doctor compares the versions itself
+  global.match_server_version = false;  // a mismatch would be reported as a broken kubeconfig
   const Result<Session> session = connect(global, kAskTimeoutMs);
   if (!session.ok()) {
     out.problem({"The kubeconfig is missing or broken.", "coxctl cannot find the cluster.",

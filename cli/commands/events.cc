@@ -186,8 +186,7 @@ int show_timeline(const GlobalOptions& global, const EventsOptions& options) {
       !options.output.template_text.empty() || (!format.empty() && format != "json"))
     return fail_usage(
         "a timeline takes only --since, --limit, -A, --no-headers and -o json. For the other flags, use "
-        "--for "
-        "TYPE/NAME");
+        "--for TYPE/NAME");
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
   InsightQuery query = global.all_namespaces ? InsightQuery() : query_of_target(*session, *target);

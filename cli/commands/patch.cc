@@ -36,7 +36,7 @@ int run_patch(const GlobalOptions& global, PatchOptions& options) {
   options.selection.subresource = options.change.subresource;
   const auto selected = select_objects(global, options.selection);
   if (!selected) return 1;
-  if (selected->items.empty()) return selected->code != 0 ? 1 : fail_usage("no objects passed to patch");
+  if (selected->items.empty()) return fail_without_objects(*selected, "patch");
   int code = selected->code;
   for (const Item& item : selected->items) {
     Change::Answer answer = change->patch(selected->api.get(), item, type, *body);

@@ -48,8 +48,7 @@ int run_replace(const GlobalOptions& global, const ReplaceOptions& options) {
   }
   auto selected = select_objects(global, options.selection, Want::kAsGiven);
   if (!selected) return 1;
-  if (options.force && selected->items.empty() && selected->code == 0)
-    return fail_usage("no objects passed to replace");
+  if (options.force && selected->items.empty()) return fail_without_objects(*selected, "replace");
   if (options.force) return delete_and_create(*selected, options, *change);
   int code = selected->code;
   for (const Item& item : selected->items)

@@ -64,7 +64,7 @@ int run_scale(const GlobalOptions& global, const ScaleOptions& options) {
   if (!change.ok()) return fail(change.error());
   const auto selected = select_objects(global, options.selection);
   if (!selected) return 1;
-  if (selected->items.empty()) return selected->code != 0 ? 1 : fail_usage("no objects passed to scale");
+  if (selected->items.empty()) return fail_without_objects(*selected, "scale");
   if (selected->items.size() > 1 && !options.change.resource_version.empty())
     return fail_usage("--resource-version may only be used with a single resource");
   int code = selected->code;

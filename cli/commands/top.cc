@@ -52,7 +52,8 @@ struct TopLine {
 
 using TopRequests = std::map<TopRow, TopAmounts>;  // by the names of a line
 
-// Reads the requests of the pods at `ns`: for each pod and container, or as a sum for each node.
+// Reads the requests of the pods in `ns`, or in all namespaces: for each pod and container, or as a sum for
+// each node.
 api::ApiResult<TopRequests> read_requests(client::ApiClient& api, const std::string& ns, bool by_node,
                                           const TopOptions& options) {
   client::ListOptions which;

@@ -31,8 +31,7 @@ int create_for_each(const GlobalOptions& global, const Selection& selection, con
   const auto selected =
       select_objects(global, selection, selection.has_files() ? Want::kAsGiven : Want::kLive);
   if (!selected) return 1;
-  if (selected->items.empty())
-    return selected->code != 0 ? 1 : fail_usage("no objects were passed to the command");
+  if (selected->items.empty()) return fail_without_objects(*selected, "the command");
   int code = selected->code;
   for (const Item& item : selected->items) {
     Change::Answer object = derivation.build(*selected, item);
