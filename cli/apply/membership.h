@@ -6,11 +6,12 @@
 #include <string>
 
 #include "cli/selection.h"
+#include "libs/api/meta/apply_set.h"
 #include "libs/api/rules/creation_order.h"
 
 namespace coxswain::cli {
 
-inline constexpr const char* kPartOfSet = "applyset.kubernetes.io/part-of";
+using api::kPartOfSet;
 
 // The members of a set, and where they may be.
 struct SetScope {

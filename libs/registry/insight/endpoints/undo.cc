@@ -1,4 +1,5 @@
 // undo: the request that takes back changes of an object, or the caller's own last change.
+#include "libs/api/meta/apply_set.h"
 #include "libs/api/patch/difference.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/documents/stored_object.h"
@@ -90,9 +91,7 @@ class Undoing {
 
  private:
   json::Array notes() const {
-    if (wanted_ == now_ ||
-        now_.find_path({"metadata", "labels", "applyset.kubernetes.io/part-of"}) == nullptr)
-      return {};
+    if (wanted_ == now_ || now_.find_path({"metadata", "labels", api::kPartOfSet}) == nullptr) return {};
     return {json::Value::object({{"object", reference_to(*object_.kind, object_.ns, object_.name)},
                                  {"text",
                                   "belongs to a set, whose other objects stay as they are. To take back the "
