@@ -142,7 +142,7 @@ std::size_t find_ignoring_case(std::string_view text, std::string_view lower, co
 
 // Descends only into the values whose text contains the word.
 struct WordSearch::Walk {
-  static constexpr std::size_t kMostMatches = 32, kMostPathBytes = 400;
+  static constexpr std::size_t kMostMatches = 32, kMostCandidates = 10'000, kMostPathBytes = 400;
 
   void add(std::string_view key, std::string_view text, bool is_key) {
     if (finds_members) return;
@@ -160,6 +160,8 @@ struct WordSearch::Walk {
 
   // `text` is the value of the member at `path`.
   void add_member(std::string_view key, std::string_view text) {
+    // A small member can have a long path, so an object with very many candidates is examined only in part.
+    if (++candidates > kMostCandidates) return;
     std::string dotted = "." + to_lower(path);
     std::ranges::replace(dotted, '[', '.');
     if (dotted.ends_with(']')) dotted.pop_back();
@@ -224,6 +226,7 @@ struct WordSearch::Walk {
   const bool finds_members;
   const char* const end;
   const char* next_hit = nullptr;  // the walk only moves forward, so each byte is searched once
+  std::size_t candidates = 0;      // the members that add_member() has seen
   std::string path{};
   std::vector<WordMatch> found{};
 };
