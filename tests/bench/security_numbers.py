@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails if authorization, tokens, the audit log, encryption, key rotation or TLS handshakes miss their goals by more than a factor of two.
+"""Fails if authorization, tokens, the audit log, encryption, key rotation or TLS handshakes miss their goals by more than goal_check.py allows.
 
 usage: security_numbers.py BUILD_DIR
 
