@@ -142,7 +142,8 @@ class Parser {
 
   void take_long_flag(const std::string& word) {
     const std::size_t equals = word.find('=');
-    const std::string spelling = word.substr(0, equals);
+    std::string spelling = word.substr(0, equals);
+    std::ranges::replace(spelling, '_', '-');  // as in the programs of Kubernetes
     if (const Flag* flag = find_flag(spelling))
       take_values(*flag, spelling, equals == std::string::npos ? nullptr : &word[equals + 1]);
   }

@@ -40,6 +40,7 @@ const std::pair<const char*, const char*> kLines[] = {
     {"--no-wait --wait", "p:"},
     {"get --dry-run pods", "p get: --dry-run=server target=pods"},
     {"--dry-run=client", "p: --dry-run=client"},
+    {"--dry_run=a_b", "p: --dry-run=a_b"},
     {"--ports 80,443 --ports=53", "p: --ports=80,443,53"},
     {"--ports= -A", "p: -A=true --ports="},
     {"-f a - -A -f c get d", "p get: -A=true -f=a,-,c target=d"},
