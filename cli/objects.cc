@@ -7,22 +7,16 @@
 #include <iostream>
 #include <iterator>
 
-#include "cli/connection/access.h"
+#include "cli/download.h"
 #include "cli/path_names.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
-#include "libs/http/client.h"
 
 namespace coxswain::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t kMostDownloadBytes = 64 << 20;
-constexpr int kMostRedirects = 10;
-
-bool is_url(const std::string& path) { return path.starts_with("http://") || path.starts_with("https://"); }
 
 // Links to folders are not followed, so a loop of links does no harm.
 void add_files_in(const fs::path& folder, bool recursive, std::vector<std::string>& files,
@@ -67,39 +61,6 @@ Result<std::vector<std::string>> expand(const std::string& path, bool recursive)
                                                 (recursive ? "" : "; -R reads its folders, too"));
   }
   return files;
-}
-
-// The request has none of the credentials of the cluster.
-Result<std::string> download(std::string url) {
-  const auto failed = [&url](const std::string& why) {
-    return make_error(ErrorCode::kUnavailable, "unable to read URL \"" + url + "\", " + why);
-  };
-  for (int redirects = 0; redirects <= kMostRedirects; ++redirects) {
-    const std::size_t path = std::min(url.find_first_of("/?", url.find("//") + 2), url.size());
-    http::ClientOptions options;
-    options.base_url = url.substr(0, path);
-    options.user_agent = "coxctl";
-    use_proxy_of_environment(options.base_url);
-    COX_ASSIGN_OR_RETURN(const auto client, http::make_client(options));
-    http::ClientRequest request;
-    request.target = (url[path] == '/' ? "" : "/") + url.substr(path);
-    request.max_body_bytes = kMostDownloadBytes;
-    request.timeout_ms = 120'000;
-    auto answer = client->send(request);
-    if (!answer.ok()) return failed(answer.error().message);
-    if (answer->status == 200) return std::move(answer->body);
-    std::string next;
-    for (const auto& [name, value] : answer->headers)
-      if (answer->status / 100 == 3 && iequals(name, "Location")) next = value;
-    if (next.empty()) return failed("the server answered " + std::to_string(answer->status));
-    if (next.starts_with('/')) next = options.base_url + next;
-    if (!is_url(next))
-      next = options.base_url + request.target.substr(0, request.target.rfind('/') + 1) + next;
-    if (url.starts_with("https:") && !next.starts_with("https:"))
-      return failed("it redirects to " + next + ", which is not encrypted");
-    url = next;
-  }
-  return failed("there are too many redirects");
 }
 
 // Adds an object, or all items of a List. In a list of one kind, for example a PodList, the items need no

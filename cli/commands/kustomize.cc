@@ -42,7 +42,7 @@ Command kustomize_command() {
       .examples = "Examples:\n  coxctl kustomize overlays/production\n  coxctl apply -k overlays/production",
       .arguments = {{"folder",
                      &o->folder,
-                     "The folder with the kustomization.yaml",
+                     "The folder with the kustomization.yaml, or its URL in a Git repository",
                      {.show_default = true, .offer = Offer::kFiles}},
                     {"-o,--output", &o->output, "Write to this file", {.offer = Offer::kFiles}},
                     {"--load-restrictor",

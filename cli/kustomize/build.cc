@@ -1,5 +1,7 @@
+#include <map>
 #include <set>
 
+#include "cli/download.h"
 #include "cli/kustomize/kustomize.h"
 #include "cli/kustomize/steps.h"
 #include "libs/api/yaml/yaml.h"
@@ -11,6 +13,8 @@ namespace {
 constexpr std::size_t kMaxDepth = 50;
 constexpr std::size_t kMaxFiles = 50'000;
 constexpr std::size_t kMaxBytes = 128 << 20;
+constexpr std::size_t kMaxClones = 100;
+constexpr std::size_t kMaxConfigured = 2'000;  // entries in one list of `configurations`
 
 constexpr Result<void> (*kTransformers[])(const Kustomization&, Resources&) = {apply_strategic_merge_patches,
                                                                                apply_patches,
@@ -26,8 +30,9 @@ bool is_in(const std::string& path, const std::string& folder) {
   return folder == "/" || (path + "/").starts_with(folder + "/");
 }
 
-bool is_remote(const std::string& path) {
-  return path.contains("://") || path.starts_with("git@") || path.starts_with("github.com/");
+Result<void> check_objects(const Resources& resources) {
+  for (const Resource& resource : resources) COX_RETURN_IF_ERROR(check_object(resource.object));
+  return {};
 }
 
 Result<void> check_unique(const Resources& resources) {
@@ -39,13 +44,73 @@ Result<void> check_unique(const Resources& resources) {
   return {};
 }
 
+// What a kustomization passes to the one that uses it.
+struct Bundle {
+  Resources resources;
+  Value configuration;
+  json::Array variables;
+};
+
+Result<void> merge_configuration(Value& all, const Value& more) {
+  if (!more.is_object()) return {};
+  for (const json::Member& list : more.as_object()) {
+    for (const Value& entry : json::list_at(more, list.first)) {
+      if (std::ranges::contains(json::list_at(all, list.first), entry)) continue;
+      all[list.first].push_back(entry);
+      if (json::list_at(all, list.first).size() > kMaxConfigured)
+        return wrong("`configurations` has too many entries for " + list.first + ": remove some");
+    }
+  }
+  return {};
+}
+
+Result<void> read_configurations(const Kustomization& k, Value& all) {
+  for (const Value& path : json::list_at(k.fields, "configurations")) {
+    COX_ASSIGN_OR_RETURN(const std::string text, k.read(path.as_string()));
+    COX_ASSIGN_OR_RETURN(Value configuration, yaml::parse(text));
+    if (const auto checked = check_form(configuration, "configuration"); !checked.ok())
+      return wrong(path.as_string() + ": " + checked.error().message);
+    COX_RETURN_IF_ERROR(merge_configuration(all, configuration));
+  }
+  return {};
+}
+
+Result<void> add_objects(const std::string& text, const std::string& source, Resources& resources) {
+  auto objects = parse_objects(text);
+  if (!objects.ok()) return wrong(without_password(source) + ": " + objects.error().message);
+  for (Value& object : *objects) resources.push_back({.object = std::move(object)});
+  return {};
+}
+
 class Builder {
  public:
   explicit Builder(const Files& files) : files_(files) {}
 
+  // Returns the kustomization itself, for the last steps. It can read no more files.
+  Result<Kustomization> add_top(const std::string& path, Bundle& bundle) {
+    const auto place = find("", path);
+    if (!place.ok() && !is_remote(path)) return place.error();
+    if (place.ok() && !place->is_folder)
+      return wrong(path + " is a file: name the folder that has the kustomization.yaml");
+    COX_ASSIGN_OR_RETURN(Value fields, place.ok() ? add_folder(place->path, std::nullopt, bundle)
+                                                  : add_remote_folder(path, std::nullopt, bundle));
+    return Kustomization{
+        .fields = std::move(fields), .configuration = bundle.configuration, .pay_for = payer()};
+  }
+
+ private:
+  struct Clone {
+    std::string root;
+    bool is_local = true;  // it has a URL with file://
+  };
+
   // A component changes the resources that are there already. Returns the fields of the kustomization.
-  Result<Value> add_folder(const std::string& folder, std::optional<bool> as_component,
-                           Resources& resources) {
+  Result<Value> add_folder(const std::string& folder, std::optional<bool> as_component, Bundle& bundle) {
+    if (!clone_.root.empty() && !is_in(folder, clone_.root))
+      return make_error(
+          ErrorCode::kPermissionDenied,
+          "security: a kustomization in a repository may use only folders of that repository, but not " +
+              folder);
     for (const std::string& outer : open_)
       if (is_in(outer, folder))
         return wrong("cycle: " + folder +
@@ -59,62 +124,126 @@ class Builder {
           folder +
           " must have exactly one of the files kustomization.yaml, kustomization.yml and Kustomization");
     open_.push_back(folder);
-    Result<Value> fields = run(folder, names[0], as_component, resources);
+    Result<Value> fields = run(folder, names[0], as_component, bundle);
     open_.pop_back();
     if (fields.ok() || std::exchange(error_has_place_, true)) return fields;
     return make_error(fields.error().code, folder + "/" + names[0] + ": " + fields.error().message);
   }
 
-  Result<Place> find(const std::string& folder, const std::string& path) const {
-    auto place = files_.find(path.starts_with('/') || folder.empty() ? path : folder + "/" + path);
-    if (place.ok() || !is_remote(path)) return place;
-    return make_error(ErrorCode::kUnimplemented,
-                      "coxctl does not download " + path + ". Download it, and name the local copy");
+  Result<Clone> clone_of(const Repository& repository) {
+    const bool is_local = repository.url.starts_with("file://");
+    if (is_local && !clone_.is_local)
+      return make_error(ErrorCode::kPermissionDenied,
+                        "security: a downloaded kustomization may not use a repository on this machine");
+    if (const auto known = clones_.find(repository); known != clones_.end()) return known->second;
+    if (clones_.size() >= kMaxClones) return wrong("the kustomization uses too many repositories: divide it");
+    COX_ASSIGN_OR_RETURN(const std::string path, files_.clone(repository));
+    COX_ASSIGN_OR_RETURN(const Place root, files_.find(path));
+    return clones_[repository] = {root.path, is_local};
   }
 
- private:
+  Result<Value> add_remote_folder(const std::string& url, std::optional<bool> as_component, Bundle& bundle) {
+    const auto add = [&]() -> Result<Value> {
+      COX_ASSIGN_OR_RETURN(const RemoteFolder remote, parse_remote_folder(url));
+      COX_ASSIGN_OR_RETURN(clone_, clone_of(remote.repository));
+      const auto place = files_.find(remote.path.empty() ? clone_.root : clone_.root + "/" + remote.path);
+      if (!place.ok() || !place->is_folder)
+        return wrong("the repository has no folder " + remote.path + ": check the URL");
+      return add_folder(place->path, as_component, bundle);
+    };
+    const Clone outer = clone_;
+    Result<Value> fields = add();
+    clone_ = outer;
+    if (fields.ok()) return fields;
+    return make_error(fields.error().code, without_password(url) + ": " + fields.error().message);
+  }
+
+  Result<Place> find(const std::string& folder, const std::string& path) const {
+    return files_.find(path.starts_with('/') || folder.empty() ? path : folder + "/" + path);
+  }
+
   Result<void> pay(std::size_t bytes) {
     if ((bytes_ += bytes) <= kMaxBytes && files_read_ <= kMaxFiles) return {};
     return make_error(ErrorCode::kResourceExhausted, "the kustomization is too large: divide it");
   }
 
-  Result<std::string> read(const std::string& folder, const std::string& path) {
+  std::function<Result<void>(const Value&)> payer() {
+    return [this](const Value& copied) { return pay(json::write(copied).size()); };
+  }
+
+  Result<std::string> read_local(const std::string& folder, const std::string& path) const {
     COX_ASSIGN_OR_RETURN(const Place place, find(folder, path));
     if (place.is_folder) return wrong(place.path + " is a folder, but a file is needed here");
-    if (files_.restricted && !is_in(place.path, folder)) {
-      return make_error(
-          ErrorCode::kPermissionDenied,
-          "security: " + place.path + " is not in or below " + folder +
-              ". Move it there, or run `coxctl kustomize --load-restrictor LoadRestrictionsNone`");
-    }
+    const bool is_cloned = !clone_.root.empty();
+    if (is_in(place.path, folder) || !(files_.restricted || is_cloned)) return files_.read(place.path);
+    return make_error(
+        ErrorCode::kPermissionDenied,
+        "security: " + place.path + " is not in or below " + folder + ". Move it there" +
+            (is_cloned ? "" : ", or run `coxctl kustomize --load-restrictor LoadRestrictionsNone`"));
+  }
+
+  Result<std::string> read(const std::string& folder, const std::string& path) {
     ++files_read_;
-    COX_ASSIGN_OR_RETURN(std::string text, files_.read(place.path));
+    COX_ASSIGN_OR_RETURN(std::string text, is_url(path) ? files_.download(path) : read_local(folder, path));
     COX_RETURN_IF_ERROR(pay(text.size()));
     return text;
   }
 
+  // A URL may name a file or a repository. For a repository, a server answers with an error or a web page.
+  Result<void> add_url(const std::string& url, Bundle& bundle) {
+    const auto text = read("", url);
+    const Result<void> added = text.ok() ? add_objects(*text, url, bundle.resources) : text.error();
+    const std::string path = url.substr(0, url.find('?'));
+    if (added.ok() || path.ends_with(".yaml") || path.ends_with(".yml") || path.ends_with(".json") ||
+        !parse_remote_folder(url).ok())
+      return added;
+    COX_RETURN_IF_ERROR(add_remote_folder(url, false, bundle));
+    return {};
+  }
+
   Result<void> add_entry(const std::string& folder, const std::string& path, bool as_component,
-                         Resources& resources) {
-    COX_ASSIGN_OR_RETURN(const Place place, find(folder, path));
-    if (place.is_folder) {
+                         Bundle& bundle) {
+    Bundle own;
+    Bundle& filled = as_component ? bundle : own;
+    const auto place = find(folder, path);
+    if (is_url(path) && !as_component) {
+      COX_RETURN_IF_ERROR(add_url(path, own));
+    } else if (!place.ok()) {
+      if (!is_remote(path)) return place.error();
+      COX_RETURN_IF_ERROR(add_remote_folder(path, as_component, filled));
+    } else if (place->is_folder) {
       if (path.starts_with('/')) return wrong("the path of the folder " + path + " must be relative");
-      Resources own;
-      COX_RETURN_IF_ERROR(add_folder(place.path, as_component, as_component ? resources : own));
-      std::move(own.begin(), own.end(), std::back_inserter(resources));
-      return {};
+      COX_RETURN_IF_ERROR(add_folder(place->path, as_component, filled));
+    } else {
+      if (as_component) return wrong("the component " + path + " must be a folder");
+      COX_ASSIGN_OR_RETURN(const std::string text, read(folder, path));
+      COX_RETURN_IF_ERROR(add_objects(text, path, own.resources));
     }
-    if (as_component) return wrong("the component " + path + " must be a folder");
-    COX_ASSIGN_OR_RETURN(const std::string text, read(folder, path));
-    auto objects = parse_objects(text);
-    if (!objects.ok()) return wrong(path + ": " + objects.error().message);
-    for (Value& object : *objects) resources.push_back({.object = std::move(object)});
+    std::ranges::move(own.resources, std::back_inserter(bundle.resources));
+    std::ranges::move(own.variables, std::back_inserter(bundle.variables));
+    return merge_configuration(bundle.configuration, own.configuration);
+  }
+
+  // An entry is a path, or the YAML of transformers.
+  Result<void> run_transformers(const std::string& folder, const Kustomization& k, Resources& resources) {
+    for (const Value& entry : json::list_at(k.fields, "transformers")) {
+      const std::string& text = entry.as_string();
+      Bundle transformers;
+      COX_RETURN_IF_ERROR(text.find_first_of("\n{") == text.npos
+                              ? add_entry(folder, text, false, transformers)
+                              : add_objects(text, "transformers", transformers.resources));
+      for (const Resource& transformer : transformers.resources) {
+        COX_RETURN_IF_ERROR(run_transformer(k, transformer.object, resources));
+        COX_RETURN_IF_ERROR(check_objects(resources));
+      }
+    }
     return {};
   }
 
   Result<Value> run(const std::string& folder, const std::string& name, std::optional<bool> as_component,
-                    Resources& resources) {
-    Kustomization k{.read = [&](const std::string& path) { return read(folder, path); },
-                    .pay_for = [&](const Value& copied) { return pay(json::write(copied).size()); }};
+                    Bundle& bundle) {
+    Kustomization k{.read = [&](const std::string& path) { return read(folder, path); }, .pay_for = payer()};
+    Resources& resources = bundle.resources;
     COX_ASSIGN_OR_RETURN(const std::string text, k.read(name));
     COX_ASSIGN_OR_RETURN(k.fields, yaml::parse(text));
     COX_RETURN_IF_ERROR(check_fields(k.fields));
@@ -122,21 +251,28 @@ class Builder {
       return wrong("a folder with `kind: Component` belongs in `components`, and any other in `resources`");
     for (const char* field : {"resources", "bases"})
       for (const Value& path : json::list_at(k.fields, field))
-        COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), false, resources));
+        COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), false, bundle));
     COX_RETURN_IF_ERROR(check_unique(resources));
+    COX_RETURN_IF_ERROR(read_configurations(k, bundle.configuration));
     COX_RETURN_IF_ERROR(generate(k, resources));
     for (const Value& path : json::list_at(k.fields, "components"))
-      COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), true, resources));
+      COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), true, bundle));
+    k.configuration = bundle.configuration;
     for (const auto transform : kTransformers) {
       COX_RETURN_IF_ERROR(transform(k, resources));
-      for (const Resource& resource : resources) COX_RETURN_IF_ERROR(check_object(resource.object));
+      COX_RETURN_IF_ERROR(check_objects(resources));
     }
+    COX_RETURN_IF_ERROR(run_transformers(folder, k, resources));
     COX_RETURN_IF_ERROR(check_unique(resources));
+    COX_RETURN_IF_ERROR(tie_variables(k, resources));
+    bundle.variables.append_range(json::list_at(k.fields, "vars"));
     return std::move(k.fields);
   }
 
   const Files& files_;
   std::vector<std::string> open_;  // the folders from the outermost one to the current one
+  std::map<Repository, Clone> clones_;
+  Clone clone_;  // the one that contains the current folder; its root is empty for the user's own folders
   std::size_t files_read_ = 0;
   std::size_t bytes_ = 0;
   bool error_has_place_ = false;
@@ -175,13 +311,13 @@ bool finish(Value& object) {
 
 Result<std::vector<Value>> build(const std::string& folder, const Files& files) {
   Builder builder(files);
-  COX_ASSIGN_OR_RETURN(const Place place, builder.find("", folder));
-  if (!place.is_folder) return wrong(folder + " is a file: name the folder that has the kustomization.yaml");
-  Resources resources;
-  COX_ASSIGN_OR_RETURN(const Value fields, builder.add_folder(place.path, std::nullopt, resources));
+  Bundle bundle;
+  COX_ASSIGN_OR_RETURN(const Kustomization top, builder.add_top(folder, bundle));
+  Resources& resources = bundle.resources;
   add_hashes(resources);
-  COX_RETURN_IF_ERROR(follow_renames(resources));
-  const bool keeps_order = fields.get_string_path({"sortOptions", "order"}) == "fifo";
+  COX_RETURN_IF_ERROR(follow_renames(top, resources));
+  COX_RETURN_IF_ERROR(expand_variables(top, bundle.variables, resources));
+  const bool keeps_order = top.fields.get_string_path({"sortOptions", "order"}) == "fifo";
   std::vector<std::pair<std::string, std::size_t>> order;
   for (std::size_t i = 0; i < resources.size(); ++i)
     if (finish(resources[i].object)) order.emplace_back(keeps_order ? "" : sort_key(resources[i].object), i);

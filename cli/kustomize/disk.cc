@@ -5,7 +5,11 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "cli/colour.h"
+#include "cli/download.h"
+#include "cli/editing.h"
 #include "cli/kustomize/kustomize.h"
+#include "cli/terminal.h"
 #include "libs/common/files/whole_file.h"
 
 namespace coxswain::cli::kustomize {
@@ -24,8 +28,46 @@ Result<Place> find_on_disk(const std::string& path) {
   return Place{real, S_ISDIR(facts.st_mode)};
 }
 
+// The arguments are the folder, the URL, the ref, the time limit, and whether to get submodules. In a hook of
+// git, the variables would direct these commands to the user's own repository.
+constexpr char kCloneScript[] = R"sh(set -e
+unset GIT_DIR GIT_COMMON_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES
+exec </dev/null >&2
+cd "$1"
+seconds=$4
+run() { timeout --foreground "$seconds" git "$@"; }
+run init --quiet
+run remote add origin "$2"
+run fetch --quiet --depth=1 origin "$3"
+run checkout --quiet FETCH_HEAD
+[ "$5" = no ] || run submodule --quiet update --init --recursive)sh";
+
+Result<void> clone_into(const std::string& folder, const Repository& repository) {
+  constexpr int kTimedOut = 124, kNotInstalled = 127;
+  hint("Downloading " + printable_line(without_password(repository.url)) + "\n");
+  const std::string seconds = std::to_string(repository.timeout_s);
+  COX_ASSIGN_OR_RETURN(const int code, run_in_foreground({"/bin/sh", "-c", kCloneScript, "sh", folder,
+                                                          repository.url, repository.ref, seconds,
+                                                          repository.with_submodules ? "yes" : "no"}));
+  if (code == 0) return {};
+  return make_error(ErrorCode::kUnavailable,
+                    code == kNotInstalled ? "coxctl needs git to download a repository: install git"
+                    : code == kTimedOut   ? "git has not finished within " + seconds +
+                                              " s: add timeout=300 to the query of the URL"
+                                        : "git could not download " + repository.ref +
+                                              ": check the URL, the ref and your credentials for git");
+}
+
 }  // namespace
 
-Files files_on_disk() { return {.find = find_on_disk, .read = read_file}; }
+Files files_on_disk() {
+  const auto clones = std::make_shared<std::vector<std::shared_ptr<PrivateFolder>>>();
+  const auto clone = [clones](const Repository& repository) -> Result<std::string> {
+    COX_ASSIGN_OR_RETURN(const auto folder, PrivateFolder::make("coxctl-git"));
+    COX_RETURN_IF_ERROR(clone_into(folder->path(), repository));
+    return clones->emplace_back(folder)->path();
+  };
+  return {.find = find_on_disk, .read = read_file, .download = download, .clone = clone};
+}
 
 }  // namespace coxswain::cli::kustomize

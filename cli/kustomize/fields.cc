@@ -1,5 +1,6 @@
 // Which fields a kustomization may have. Each field is given by an example of its type.
 #include "cli/kustomize/steps.h"
+#include "libs/common/base/strings.h"
 
 namespace coxswain::cli::kustomize {
 namespace {
@@ -12,13 +13,30 @@ constexpr char kExamples[] = R"({
     "namespace": "", "namePrefix": "", "nameSuffix": "",
     "commonLabels": {"*": ""}, "commonAnnotations": {"*": ""},
     "labels": [{"pairs": {"*": ""}, "includeSelectors": true, "includeTemplates": true,
-                "fields": [{"group": "", "version": "", "kind": "", "path": "", "create": true}]}],
-    "images": [{"name": "", "newName": "", "newTag": "", "tagSuffix": "", "digest": ""}],
+                "fields": ["@fieldSpec"]}],
+    "images": ["@image"],
     "replicas": [{"name": "", "count": 0}],
     "configMapGenerator": ["@generator"], "secretGenerator": ["@generator"], "generatorOptions": "@generatorOptions",
     "patches": ["@patch"], "patchesJson6902": ["@patch"], "patchesStrategicMerge": [""],
     "replacements": ["@replacement"],
+    "configurations": [""], "transformers": [""], "vars": ["@variable"],
     "sortOptions": {"order": ""}},
+  "image": {"name": "", "newName": "", "newTag": "", "tagSuffix": "", "digest": ""},
+  "fieldSpec": {"group": "", "version": "", "kind": "", "path": "", "create": true},
+  "configuration": {
+    "namePrefix": ["@fieldSpec"], "nameSuffix": ["@fieldSpec"], "namespace": ["@fieldSpec"], "commonLabels": ["@fieldSpec"],
+    "labels": ["@fieldSpec"], "templateLabels": ["@fieldSpec"], "commonAnnotations": ["@fieldSpec"],
+    "varReference": ["@fieldSpec"], "images": ["@fieldSpec"], "replicas": ["@fieldSpec"],
+    "nameReference": [{"group": "", "version": "", "kind": "", "fieldSpecs": ["@fieldSpec"]}]},
+  "variable": {"name": "", "fieldref": {"fieldPath": ""},
+               "objref": {"apiVersion": "", "group": "", "version": "", "kind": "", "name": "", "namespace": ""}},
+  "LabelTransformer": {"labels": {"*": ""}, "fieldSpecs": ["@fieldSpec"]},
+  "AnnotationsTransformer": {"annotations": {"*": ""}, "fieldSpecs": ["@fieldSpec"]},
+  "ImageTagTransformer": {"imageTag": "@image", "fieldSpecs": ["@fieldSpec"]},
+  "PatchTransformer": "@patch",
+  "PatchJson6902Transformer": {"path": "", "jsonOp": "", "target": "@target"},
+  "PatchStrategicMergeTransformer": {"paths": [""], "patches": ""},
+  "ReplacementTransformer": {"replacements": ["@replacement"]},
   "generator": {"name": "", "namespace": "", "behavior": "", "type": "", "literals": [""], "files": [""], "envs": [""],
                 "env": "", "options": "@generatorOptions"},
   "generatorOptions": {"labels": {"*": ""}, "annotations": {"*": ""}, "disableNameSuffixHash": true, "immutable": true},
@@ -33,13 +51,30 @@ constexpr char kExamples[] = R"({
 })";
 
 constexpr char kNotBuilt[] =
-    "helmCharts helmGlobals helmChartInflationGenerator generators transformers validators configurations "
-    "crds "
-    "openapi vars buildMetadata imageTags legacySortOptions encoding";
+    "helmCharts helmGlobals helmChartInflationGenerator generators validators crds openapi buildMetadata "
+    "imageTags legacySortOptions encoding";
 
 const Value& example_of(std::string_view name) {
   static const Value kAll = *json::parse(kExamples);
   return *kAll.find(name);
+}
+
+// kustomize ignores the case of field names, and `objRef` and `fieldpath` are common. This corrects them.
+void correct_case(Value& value, const Value& example) {
+  if (example.is_string() && !example.as_string().empty())
+    return correct_case(value, example_of(example.as_string().substr(1)));
+  if (value.is_array() && example.is_array())
+    for (Value& item : value.as_array()) correct_case(item, example.as_array()[0]);
+  if (!value.is_object() || !example.is_object() || example.find("*") != nullptr) return;
+  Value corrected = Value::object();
+  for (auto& [key, member] : value.as_object()) {
+    const auto known = std::ranges::find_if(example.as_object(),
+                                            [&](const json::Member& m) { return iequals(m.first, key); });
+    const bool is_known = known != example.as_object().end();
+    if (is_known) correct_case(member, known->second);
+    corrected.set(is_known ? known->first : key, std::move(member));
+  }
+  value = std::move(corrected);
 }
 
 Result<void> check(const Value& value, const Value& example, const std::string& path) {
@@ -56,6 +91,10 @@ Result<void> check(const Value& value, const Value& example, const std::string& 
     COX_RETURN_IF_ERROR(check(value.as_array()[i], example.as_array()[0], item));
   }
   if (!value.is_object()) return {};
+  if (const std::string spec = value.get_string("path");
+      &example == &example_of("fieldSpec") &&
+      (trim(spec).find_first_not_of('/') == spec.npos || std::ranges::count(spec, '/') > 30))
+    return wrong(path + " needs a path of 1 to 30 names");
   for (const auto& [key, member] : value.as_object()) {
     const std::string field = path.empty() ? key : path + "." + key;
     if (const Value* known = example.find(example.find("*") != nullptr ? "*" : key)) {
@@ -72,7 +111,8 @@ Result<void> check(const Value& value, const Value& example, const std::string& 
 
 }  // namespace
 
-Result<void> check_fields(const Value& fields) {
+Result<void> check_fields(Value& fields) {
+  correct_case(fields, example_of("kustomization"));
   COX_RETURN_IF_ERROR(check(fields, example_of("kustomization"), ""));
   if (fields.is_null()) return wrong("the file is empty: add `resources:`");
   const std::string kind = fields.get_string("kind", "Kustomization");
@@ -87,8 +127,9 @@ Result<void> check_fields(const Value& fields) {
   return {};
 }
 
-Result<void> check_replacement(const Value& replacement) {
-  return check(replacement, example_of("replacement"), "replacement");
+Result<void> check_form(Value& value, const std::string& example) {
+  correct_case(value, example_of(example));
+  return check(value, example_of(example), example);
 }
 
 }  // namespace coxswain::cli::kustomize

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/kustomize/repository.h"
 #include "libs/common/base/result.h"
 #include "libs/common/json/json.h"
 
@@ -19,8 +20,11 @@ struct Place {
 struct Files {
   std::function<Result<Place>(const std::string& path)> find;
   std::function<Result<std::string>(const std::string& path)> read;
+  std::function<Result<std::string>(const std::string& url)> download;
+  // Returns the path of a folder with the files of the repository. It exists as long as this function does.
+  std::function<Result<std::string>(const Repository&)> clone;
   // A kustomization may read only files in or below its folder. Otherwise one from a stranger could send the
-  // user's keys to a cluster.
+  // user's keys to a cluster. Kustomizations in a cloned repository are always restricted.
   bool restricted = true;
 };
 

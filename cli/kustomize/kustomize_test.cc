@@ -7,20 +7,31 @@
 using namespace coxswain;
 
 namespace {
-std::string error_of(const std::string& kustomization) {
+std::string error_of(const std::string& kustomization, bool restricted = true) {
   const std::map<std::string, std::string> disk = {
       {"/app/kustomization.yaml", kustomization},
       {"/app/one.yaml",
        "{apiVersion: v1, kind: ConfigMap, metadata: {name: one}, data: {a: text}, count: 1}"},
       {"/app/part/kustomization.yaml", "kind: Component"},
-      {"/application/key", "private"}};
+      {"/application/key", "private"},
+      {"/application/kustomization.yaml", "resources: []"},
+      {"/clone/kustomization.yaml", "resources: [https://example.com/a/b]"},
+      {"/clone/base/kustomization.yaml", "resources: [outside]"},
+      {"/clone/key/kustomization.yaml", "secretGenerator: [{name: a, files: [/application/key]}]"},
+      {"/clone/local/kustomization.yaml", "resources: ['file:///home/jane/private']"}};
   const cli::kustomize::Files files{
       .find = [&](const std::string& path) -> Result<cli::kustomize::Place> {
+        if (path == "/clone/base/outside") return cli::kustomize::Place{"/application", true};  // a link
         if (!disk.contains(path) && !disk.contains(path + "/kustomization.yaml"))
           return make_error(ErrorCode::kNotFound, path + " is missing");
         return cli::kustomize::Place{path, !disk.contains(path)};
       },
-      .read = [&](const std::string& path) -> Result<std::string> { return disk.at(path); }};
+      .read = [&](const std::string& path) -> Result<std::string> { return disk.at(path); },
+      .download = [](const std::string&) -> Result<std::string> {
+        return make_error(ErrorCode::kUnavailable, "the server answered 404");
+      },
+      .clone = [](const cli::kustomize::Repository&) -> Result<std::string> { return std::string("/clone"); },
+      .restricted = restricted};
   const auto objects = cli::kustomize::build("/app", files);
   return objects.ok() ? "" : objects.error().message;
 }
@@ -30,13 +41,23 @@ TEST_CASE("kustomize refuses what it would otherwise ignore or get wrong") {
   const std::pair<const char*, const char*> cases[] = {
       {"helmCharts: [{name: a}]",
        "/app/kustomization.yaml: coxctl does not support the field \"helmCharts\""},
-      {"vars: [{name: A}]", "does not support the field \"vars\""},
-      {"transformers: [a.yaml]", "does not support"},
+      {"vars: [{name: A}]", "needs an `objref`"},
+      {"vars: [{name: A, objref: {apiVersion: v1, kind: ConfigMap, name: two}}]", "no object matches"},
+      {"vars: [{name: A, objref: {apiVersion: v1, kind: ConfigMap, name: one}, fieldref: {fieldPath: a}}]",
+       "has no field a"},
+      {"configurations: [one.yaml]", "one.yaml: unknown field"},
+      {"labels: [{fields: [{path: /}]}]", "needs a path"},
+      {"transformers: [one.yaml]", "does not support the transformer ConfigMap"},
+      {"transformers: ['{apiVersion: builtin, kind: LabelTransformer, metadata: {name: a}, label: {}}']",
+       "unknown field"},
       {"sortOptions: {order: legacy, legacySortOptions: {orderFirst: [A]}}", "does not support"},
       {"images: [{name: a, tag: b}]", "unknown field \"images[0].tag\""},
       {"images: [{name: a, newTag: 1.20}]", "images[0].newTag must be of the type string"},
       {"bases: [null]", "bases[0] is empty"},
-      {"bases: ['https://example.com/a.yaml']", "does not download"},
+      {"bases: ['https://example.com/a.yaml']", "answered 404"},
+      {"bases: ['https://example.com/a/b']", "cycle"},
+      {"bases: ['https://jane:secret@example.com/a/b/none']",
+       " https://example.com/a/b/none: the repository has no folder none"},
       {"bases: [part]", "belongs in `components`"},
       {"secretGenerator: [{name: a, files: [/application/key]}]", "not in or below /app"},
       {"configMapGenerator: [{name: one}]", "set `behavior`"},
@@ -57,6 +78,46 @@ TEST_CASE("kustomize refuses what it would otherwise ignore or get wrong") {
     INFO(text);
     CHECK_THAT(error_of(std::string("resources: [one.yaml]\n") + text), Catch::Contains(message));
   }
+}
+
+TEST_CASE("a downloaded kustomization cannot read the user's files, even if the user's own may") {
+  for (const char* folder : {"base", "key", "local"}) {
+    INFO(folder);
+    CHECK_THAT(error_of(std::string("resources: [github.com/a/b/") + folder + "]", false),
+               Catch::Contains("security: "));
+  }
+}
+
+TEST_CASE("a URL names a repository, a folder and a ref") {
+  const std::pair<const char*, const char*> cases[] = {
+      {"github.com/a/b", "https://github.com/a/b  HEAD"},
+      {"https://github.com/a/b/config/default?ref=v1.2", "https://github.com/a/b config/default v1.2"},
+      {"git::https://example.com/a/b/c.git/d?version=main", "https://example.com/a/b/c.git d main"},
+      {"https://example.com/a/b/c//d/?ref=release%2F1&version=old", "https://example.com/a/b/c d/ release/1"},
+      {"https://example.com/a/b.github.io/d", "https://example.com/a/b.github.io d HEAD"},
+      {"https://dev.azure.com/a/b/_git/c/d", "https://dev.azure.com/a/b/_git/c d HEAD"},
+      {"git@example.com:a/b.git//d", "git@example.com:a/b.git d HEAD"},
+      {"ssh://git@github.com/a/b/d", "git@github.com:a/b d HEAD"},
+      {"ssh://git@example.com:2222/a/b", "ssh://git@example.com:2222/a/b  HEAD"},
+      {"file:///srv/a/b/c", "file:///srv/a/b/c  HEAD"},
+      {"file:///srv/a//d", "file:///srv/a d HEAD"},
+      // git would run a command for these.
+      {"https://example.com/a/b?ref=--upload-pack=touch+x", "refused"},
+      {"--upload-pack=a@b:c/d", "refused"},
+      {"ext::sh -c a/b://c/d", "refused"},
+      {"https://example.com/a", "refused"},
+      {"", "refused"},
+  };
+  for (const auto& [text, wanted] : cases) {
+    INFO(text);
+    const auto folder = cli::kustomize::parse_remote_folder(text);
+    CHECK((folder.ok() ? folder->repository.url + " " + folder->path + " " + folder->repository.ref
+                       : "refused") == wanted);
+  }
+  const auto folder = cli::kustomize::parse_remote_folder("github.com/a/b?timeout=1m30s&submodules=false");
+  REQUIRE(folder.ok());
+  CHECK(folder->repository.timeout_s == 90);
+  CHECK(!folder->repository.with_submodules);
 }
 
 TEST_CASE("replacements cannot double a value without end") {

@@ -1,4 +1,5 @@
-// The fields in which one object names another. They are exactly those that kustomize knows.
+// The fields in which one object names another. They are exactly those that kustomize knows, and those of
+// `configurations`.
 #include <map>
 
 #include "cli/kustomize/steps.h"
@@ -62,13 +63,6 @@ constexpr Reference kReferences[] = {
     {"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "spec/policyName"},
 };
 
-const char* pod_spec_of(const std::string& kind) {
-  return kind == "Pod"           ? "spec"
-         : kind == "PodTemplate" ? "template/spec"
-         : kind == "CronJob"     ? "spec/jobTemplate/spec/template/spec"
-                                 : "spec/template/spec";
-}
-
 using Candidates = std::vector<const Resource*>;
 using ByFormerName = std::map<std::pair<std::string, std::string>, Candidates>;  // by kind and name
 
@@ -87,15 +81,18 @@ bool is_in_reach(const Resource& candidate, const Resource& holder, const Value&
   return ns.empty() || own.empty() || ns == own || ns == named;
 }
 
-Result<void> follow(const ByFormerName& renamed, const Resource& holder, const std::string& kind,
-                    Value& field) {
+// `target` has the kind of the object that is named, and may have its group and version.
+Result<void> follow(const ByFormerName& renamed, const Resource& holder, const Value& target, Value& field) {
+  const std::string kind = target.get_string("kind");
   if (field.is_array())
-    for (Value& item : field.as_array()) COX_RETURN_IF_ERROR(follow(renamed, holder, kind, item));
+    for (Value& item : field.as_array()) COX_RETURN_IF_ERROR(follow(renamed, holder, target, item));
   const std::string name = field.is_string() ? field.as_string() : field.get_string("name");
   const auto found = renamed.find({kind, name});
   if (found == renamed.end() || field.get_string("kind", kind) != kind) return {};
   Candidates candidates = found->second;
-  std::erase_if(candidates, [&](const Resource* r) { return !is_in_reach(*r, holder, field); });
+  std::erase_if(candidates, [&](const Resource* r) {
+    return !names_kind(target, r->former[0]) || !is_in_reach(*r, holder, field);
+  });
   // A base that is used twice gives two objects of the same former name.
   for (const bool empty_fits : {true, false}) {
     if (candidates.size() < 2) break;
@@ -119,7 +116,14 @@ Result<void> follow(const ByFormerName& renamed, const Resource& holder, const s
 
 }  // namespace
 
-Result<void> follow_renames(Resources& resources) {
+const char* pod_spec_of(const std::string& kind) {
+  return kind == "Pod"           ? "spec"
+         : kind == "PodTemplate" ? "template/spec"
+         : kind == "CronJob"     ? "spec/jobTemplate/spec/template/spec"
+                                 : "spec/template/spec";
+}
+
+Result<void> follow_renames(const Kustomization& k, Resources& resources) {
   ByFormerName renamed;
   for (const Resource& resource : resources) {
     for (const Id& id : resource.former) {
@@ -137,9 +141,16 @@ Result<void> follow_renames(Resources& resources) {
         if (path == "roleRef/name" && holder.object.get_string_path({"roleRef", "kind"}) != reference.kind)
           continue;
         visit(holder.object, path, false, [&](Value& field) {
-          if (result.ok()) result = follow(renamed, holder, std::string(reference.kind), field);
+          if (result.ok()) result = follow(renamed, holder, Value::object({{"kind", reference.kind}}), field);
         });
       }
+    }
+    for (const Value& target : json::list_at(k.configuration, "nameReference")) {
+      json::Array specs = json::list_at(target, "fieldSpecs");
+      for (Value& spec : specs) spec.erase("create");
+      visit_specs(holder, specs, [&](Value& field) {
+        if (result.ok()) result = follow(renamed, holder, target, field);
+      });
     }
   }
   return result;

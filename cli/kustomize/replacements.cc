@@ -77,8 +77,6 @@ Result<void> find_fields(Value& value, std::span<const std::string> parts, Searc
   return {};
 }
 
-bool is_scalar(const Value& value) { return !value.is_array() && !value.is_object(); }
-
 // `options.delimiter` makes a list of a text, and `options.index` names one of its parts.
 struct Cut {
   explicit Cut(const Value& holder) : delimiter(holder.get_string_path({"options", "delimiter"})) {
@@ -104,23 +102,17 @@ Result<Value> source_value(const Value& source, Resources& resources) {
   for (Resource& resource : resources) {
     const std::vector<Id> ids = resource.all_ids();
     if (std::any_of(ids.begin(), ids.end(), [&](const Id& id) {
-          return fits("group", id.group) && fits("version", id.version) && fits("kind", id.kind) &&
-                 fits("name", id.name) && fits("namespace", id.ns);
+          return names_kind(source, id) && fits("name", id.name) && fits("namespace", id.ns);
         }))
       named.push_back(&resource);
   }
   if (named.size() != 1)
     return wrong("the source must name one object, but " + std::to_string(named.size()) + " match " +
                  json::write(source));
-  COX_ASSIGN_OR_RETURN(const std::vector<std::string> path, parts_of(source.get_string("fieldPath")));
-  Search search;
-  COX_RETURN_IF_ERROR(find_fields(named[0]->object, path, search));
-  if (search.found.empty() || search.found[0]->is_null())
-    return wrong("the source " + named[0]->id().text() + " has no field " + join(path, ".") +
-                 ": check its fieldPath");
+  COX_ASSIGN_OR_RETURN(const Value value, field_at(named[0]->object, source.get_string("fieldPath")));
   const Cut cut(source);
-  if (cut.delimiter.empty()) return *search.found[0];
-  COX_ASSIGN_OR_RETURN(const std::vector<std::string> parts, cut.parts(*search.found[0]));
+  if (cut.delimiter.empty()) return value;
+  COX_ASSIGN_OR_RETURN(const std::vector<std::string> parts, cut.parts(value));
   if (static_cast<std::uint64_t>(cut.index) >= parts.size())
     return wrong("options.index of the source must be from 0 to " + std::to_string(parts.size() - 1));
   return Value(parts[cut.index]);
@@ -215,14 +207,23 @@ Result<void> replace_all(const Kustomization& k, const Value& entry, Resources& 
   COX_ASSIGN_OR_RETURN(const std::string text, k.read(entry.get_string("path")));
   COX_ASSIGN_OR_RETURN(Value all, yaml::parse(text));
   if (!all.is_array()) all = Value::array({all});
-  for (const Value& replacement : all.as_array()) {
-    COX_RETURN_IF_ERROR(check_replacement(replacement));
+  for (Value& replacement : all.as_array()) {
+    COX_RETURN_IF_ERROR(check_form(replacement, "replacement"));
     COX_RETURN_IF_ERROR(replace(k, replacement, resources));
   }
   return {};
 }
 
 }  // namespace
+
+Result<Value> field_at(Value& object, const std::string& path) {
+  COX_ASSIGN_OR_RETURN(const std::vector<std::string> parts, parts_of(path));
+  Search search;
+  COX_RETURN_IF_ERROR(find_fields(object, parts, search));
+  if (!search.found.empty() && !search.found[0]->is_null()) return *search.found[0];
+  return wrong("the source " + Id::of(object).text() + " has no field " + join(parts, ".") +
+               ": check its fieldPath");
+}
 
 Result<void> apply_replacements(const Kustomization& k, Resources& resources) {
   const json::Array& entries = json::list_at(k.fields, "replacements");

@@ -121,6 +121,7 @@ bool Target::matches_labels(const Resource& resource) const {
 }
 
 void visit(Value& value, std::string_view path, bool create, const std::function<void(Value&)>& change) {
+  if (path.starts_with('/')) path.remove_prefix(1);
   if (path.empty()) return change(value);
   if (value.is_array())
     for (Value& item : value.as_array()) visit(item, path, create, change);
@@ -135,6 +136,21 @@ void visit(Value& value, std::string_view path, bool create, const std::function
   name.resize(name.size() - (is_list ? 2 : 0));
   Value* field = create && !is_list ? &value[name] : value.find(name);
   if (field != nullptr && (!field->is_null() || (create && !is_list))) visit(*field, path, create, change);
+}
+
+bool names_kind(const Value& spec, const Id& id) {
+  const auto fits = [&](const char* key, const std::string& actual) {
+    return spec.get_string(key).empty() || spec.get_string(key) == actual;
+  };
+  return fits("group", id.group) && fits("version", id.version) && fits("kind", id.kind);
+}
+
+void visit_specs(Resource& resource, const json::Array& specs, const std::function<void(Value&)>& change) {
+  if (specs.empty()) return;
+  const Id id = resource.id();
+  for (const Value& spec : specs)
+    if (names_kind(spec, id))
+      visit(resource.object, spec.get_string("path"), spec.get_bool("create"), change);
 }
 
 void add_pairs(Value& map, const Value* pairs) {

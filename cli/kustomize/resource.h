@@ -40,6 +40,7 @@ struct Resource {
   std::vector<std::string> prefixes;  // that its name has got, from the innermost kustomization outwards
   std::vector<std::string> suffixes;
   bool needs_hash = false;
+  std::vector<std::string> variables;  // the names of the `vars` that take their value from this object
 
   Id id() const { return Id::of(object); }
   std::vector<Id> all_ids() const;
@@ -76,10 +77,18 @@ class Target {
 // the name is marked as a list: "volumes[]".
 void visit(Value& value, std::string_view path, bool create, const std::function<void(Value&)>& change);
 
+// Whether the `group`, `version` and `kind` of `spec` fit the ID. Those that are missing fit any ID.
+bool names_kind(const Value& spec, const Id& id);
+
+// Like visit(), for each field spec, such as `{kind: Pod, path: spec/nodeName, create: true}`, that names the
+// object's kind.
+void visit_specs(Resource& resource, const json::Array& specs, const std::function<void(Value&)>& change);
+
 // Adds the members of `pairs`, which may be null, to a map, which may be missing.
 void add_pairs(Value& map, const Value* pairs);
 
 bool is_one_of(std::string_view word, std::string_view words);  // "Job CronJob"
+inline bool is_scalar(const Value& value) { return !value.is_array() && !value.is_object(); }
 std::string scalar_text(const Value& value);
 
 }  // namespace coxswain::cli::kustomize

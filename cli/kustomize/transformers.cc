@@ -42,10 +42,9 @@ std::vector<Spot> label_spots(bool templates, bool selectors) {
   return spots;
 }
 
-// `entry` is an element of `labels`, or has the same form.
-Result<void> add_everywhere(const Kustomization& k, const Value& entry, const std::string& what,
-                            std::vector<Spot> spots, Resources& resources) {
-  const Value* pairs = json::object_at(entry, "pairs");
+// Adds the pairs to the metadata of all objects, at the spots, and at the field specs.
+Result<void> add_everywhere(const Kustomization& k, const Value* pairs, const std::string& what,
+                            std::vector<Spot> spots, const json::Array& specs, Resources& resources) {
   if (pairs == nullptr || pairs->as_object().empty()) return {};
   spots.push_back({"", "metadata/" + what, true});
   Result<void> paid;
@@ -61,17 +60,26 @@ Result<void> add_everywhere(const Kustomization& k, const Value& entry, const st
     for (const Spot& spot : spots)
       if (spot.kinds.empty() || (is_one_of(id.kind, spot.kinds) && !is_foreign))
         visit(resource.object, spot.path, spot.create, add);
-    for (const Value& field : json::list_at(entry, "fields")) {
-      const std::string path = field.get_string("path");
-      if (path.empty() || std::count(path.begin(), path.end(), '/') > 30)
-        return wrong("labels.fields needs a path of 1 to 30 names");
-      const auto fits = [&](const char* key, const std::string& actual) {
-        return field.get_string(key).empty() || field.get_string(key) == actual;
-      };
-      if (fits("group", id.group) && fits("version", id.version) && fits("kind", id.kind))
-        visit(resource.object, path, field.get_bool("create"), add);
-    }
   }
+  return paid.ok() ? add_pairs_at(k, pairs, specs, resources) : paid;
+}
+
+const json::Array& configured(const Kustomization& k, const char* list) {
+  return json::list_at(k.configuration, list);
+}
+
+// Adds text around the fields that `configurations` lists. The name itself is changed separately.
+Result<void> extend_fields(const Kustomization& k, const char* list, const std::string& prefix,
+                           const std::string& suffix, Resource& resource) {
+  if (prefix.empty() && suffix.empty()) return {};
+  json::Array specs = configured(k, list);
+  std::erase_if(specs, [](const Value& spec) { return spec.get_string("path") == "metadata/name"; });
+  Result<void> paid;
+  visit_specs(resource, specs, [&](Value& field) {
+    if (!paid.ok() || !is_scalar(field)) return;
+    field = prefix + (field.is_null() ? "" : scalar_text(field)) + suffix;
+    paid = k.pay_for(field);
+  });
   return paid;
 }
 
@@ -109,6 +117,14 @@ void find_images(Value& value, std::vector<Value*>& images) {
 Result<void> set_namespace(const Kustomization& k, Resources& resources) {
   const std::string ns = k.fields.get_string("namespace");
   if (ns.empty()) return {};
+  // kustomize ignores these field specs, because its fixed rules cover their fields.
+  json::Array specs = configured(k, "namespace");
+  std::erase_if(specs, [](const Value& spec) {
+    const std::string path = spec.get_string("path");
+    return is_one_of(path, "metadata/namespace metadata/name") ||
+           (path == "subjects/namespace" &&
+            is_one_of(spec.get_string("kind"), "RoleBinding ClusterRoleBinding"));
+  });
   Result<void> paid;
   const auto set = [&](Value& field) {
     if (paid.ok() && (paid = k.pay_for(ns)).ok()) field = ns;
@@ -121,6 +137,7 @@ Result<void> set_namespace(const Kustomization& k, Resources& resources) {
     if (id.kind == "APIService") visit(resource.object, "spec/service/namespace", true, set);
     if (id.kind == "CustomResourceDefinition")
       visit(resource.object, "spec/conversion/webhook/clientConfig/service/namespace", false, set);
+    visit_specs(resource, specs, set);
     // Other subjects follow their ServiceAccount (references.cc). The one named "default" is in no file.
     Value* subjects =
         is_one_of(id.kind, "RoleBinding ClusterRoleBinding") ? resource.object.find("subjects") : nullptr;
@@ -140,39 +157,55 @@ Result<void> extend_names(const Kustomization& k, Resources& resources) {
     if (is_one_of(id.kind, "CustomResourceDefinition APIService Namespace")) continue;
     COX_RETURN_IF_ERROR(k.pay_for(prefix + id.name + suffix));
     resource.rename(prefix + id.name + suffix);
+    COX_RETURN_IF_ERROR(extend_fields(k, "namePrefix", prefix, "", resource));
+    COX_RETURN_IF_ERROR(extend_fields(k, "nameSuffix", "", suffix, resource));
     if (!prefix.empty()) resource.prefixes.push_back(prefix);
     if (!suffix.empty()) resource.suffixes.push_back(suffix);
   }
   return {};
 }
 
-Result<void> add_labels_and_annotations(const Kustomization& k, Resources& resources) {
-  const auto entry_of = [&](const char* field) {
-    const Value* pairs = k.fields.find(field);
-    return Value::object({{"pairs", pairs == nullptr ? Value() : *pairs}, {"includeSelectors", true}});
-  };
-  json::Array entries = json::list_at(k.fields, "labels");
-  entries.push_back(entry_of("commonLabels"));
-  for (const Value& entry : entries) {
-    COX_RETURN_IF_ERROR(add_everywhere(
-        k, entry, "labels",
-        label_spots(entry.get_bool("includeTemplates"), entry.get_bool("includeSelectors")), resources));
+Result<void> add_pairs_at(const Kustomization& k, const Value* pairs, const json::Array& specs,
+                          Resources& resources) {
+  if (pairs == nullptr || pairs->as_object().empty()) return {};
+  Result<void> paid;
+  for (Resource& resource : resources) {
+    visit_specs(resource, specs, [&](Value& map) {
+      if (paid.ok() && (paid = k.pay_for(*pairs)).ok()) add_pairs(map, pairs);
+    });
   }
-  return add_everywhere(k, entry_of("commonAnnotations"), "annotations", template_spots("annotations"),
-                        resources);
+  return paid;
+}
+
+Result<void> add_labels_and_annotations(const Kustomization& k, Resources& resources) {
+  for (const Value& entry : json::list_at(k.fields, "labels")) {
+    const bool templates = entry.get_bool("includeTemplates"), selectors = entry.get_bool("includeSelectors");
+    json::Array specs = json::list_at(entry, "fields");
+    specs.append_range(configured(k, "labels"));
+    if (templates || selectors)
+      specs.append_range(configured(k, selectors ? "commonLabels" : "templateLabels"));
+    COX_RETURN_IF_ERROR(add_everywhere(k, json::object_at(entry, "pairs"), "labels",
+                                       label_spots(templates, selectors), specs, resources));
+  }
+  COX_RETURN_IF_ERROR(add_everywhere(k, json::object_at(k.fields, "commonLabels"), "labels",
+                                     label_spots(true, true), configured(k, "commonLabels"), resources));
+  return add_everywhere(k, json::object_at(k.fields, "commonAnnotations"), "annotations",
+                        template_spots("annotations"), configured(k, "commonAnnotations"), resources);
 }
 
 Result<void> set_replicas(const Kustomization& k, Resources& resources) {
+  json::Array specs = configured(k, "replicas");
+  for (const char* kind : {"Deployment", "ReplicationController", "ReplicaSet", "StatefulSet"})
+    specs.push_back(Value::object({{"kind", kind}, {"path", "spec/replicas"}, {"create", true}}));
   for (const Value& entry : json::list_at(k.fields, "replicas")) {
     const std::string name = entry.get_string("name");
     bool found = false;
     for (Resource& resource : resources) {
-      for (const Id& id : resource.all_ids()) {
-        if (id.name != name || !is_one_of(id.kind, "Deployment ReplicationController ReplicaSet StatefulSet"))
-          continue;
-        visit(resource.object, "spec/replicas", true, [&](Value& field) { field = entry.get_int("count"); });
+      if (!std::ranges::contains(resource.all_ids(), name, &Id::name)) continue;
+      visit_specs(resource, specs, [&](Value& field) {
+        field = entry.get_int("count");
         found = true;
-      }
+      });
     }
     if (!found)
       return wrong("replicas: there is no Deployment, ReplicaSet or StatefulSet \"" + name +
@@ -184,8 +217,17 @@ Result<void> set_replicas(const Kustomization& k, Resources& resources) {
 Result<void> set_images(const Kustomization& k, Resources& resources) {
   if (json::list_at(k.fields, "images").empty()) return {};
   std::vector<Value*> images;
-  for (Resource& resource : resources)
-    if (resource.id().kind != "CustomResourceDefinition") find_images(resource.object, images);
+  json::Array specs = configured(k, "images");
+  for (Value& spec : specs) spec.erase("create");  // a new field would move those that were found
+  for (Resource& resource : resources) {
+    if (resource.id().kind == "CustomResourceDefinition") continue;
+    find_images(resource.object, images);
+    visit_specs(resource, specs, [&](Value& image) {
+      if (image.is_string()) images.push_back(&image);
+    });
+  }
+  std::ranges::sort(images);
+  images.erase(std::ranges::unique(images).begin(), images.end());
   for (const Value& change : json::list_at(k.fields, "images")) {
     COX_ASSIGN_OR_RETURN(const Regex names, Regex::compile_small("^(?:" + change.get_string("name") + ")$"));
     for (Value* image : images) {

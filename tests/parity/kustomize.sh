@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-for folder in base production twice old; do k kustomize "$FILES/kustomize/$folder"; done
+for folder in base production twice old operator; do k kustomize "$FILES/kustomize/$folder"; done
 
 mkdir -p app/inner
 printf '\xff\x00binary' >app/bytes
@@ -31,3 +31,29 @@ k label -k app a=b
 k get -k app -o name
 k apply -k app -f outside.yaml
 k delete -k app
+
+# Bases in a Git repository, and files on a web server.
+git init -q -b main repository
+cp -r "$FILES/kustomize/." repository/
+mkdir repository/escape repository/with-sibling
+echo 'resources: [../../app]' >repository/escape/kustomization.yaml
+echo '{resources: [../base], namePrefix: one-}' >repository/with-sibling/kustomization.yaml
+commit() { git -C repository add . && git -C repository -c user.name=a -c user.email=a@example.com commit -qm "$1" && git -C repository tag "$1"; }
+commit v1
+echo '{resources: [../base], namePrefix: two-}' >repository/with-sibling/kustomization.yaml
+commit v2
+mkdir temporary
+export TMPDIR=$PWD/temporary
+for rest in '//with-sibling?ref=v1' //with-sibling '//base?ref=none' //none //escape //../app; do
+  k kustomize "file://$PWD/repository$rest"
+done
+exec 4< <(exec python3 -u -m http.server --bind 127.0.0.1 0 2>/dev/null)
+server=$!
+read -r _ _ _ _ _ port _ <&4
+echo "{resources: ['file://$PWD/repository//base?ref=v1', 'http://127.0.0.1:$port/outside.yaml'],
+       components: ['file://$PWD/repository//monitoring'], nameSuffix: -here}" >app/kustomization.yaml
+k kustomize app
+echo "resources: ['http://127.0.0.1:$port/none.yaml']" >app/kustomization.yaml
+k kustomize app
+kill "$server"
+ls temporary
