@@ -218,6 +218,12 @@ class Page:
     def paste(self, text):
         self.call("Input.insertText", text=text)
 
+    def choose(self, label, text):
+        """Types the beginning of an option into the list with this label, as a person with a keyboard would."""
+        self.wait(f"""(list => [...list?.options ?? []].some(option => option.text.startsWith({json.dumps(text)})) && (list.focus(), true)
+            )(document.querySelector('select[aria-label={json.dumps(label)}]'))""")
+        self.type(text)
+
     def select_in_editor(self, text):
         self.wait(f"""(field => {{
             const at = field?.value.indexOf({json.dumps(text)});

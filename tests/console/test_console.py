@@ -259,6 +259,17 @@ def test_a_timeline_has_expired_events_and_those_of_pods(t):
     equal(t.page.text(".timeline").count("JustNow"), 1, "an event that the history has, too")
 
 
+def test_older_changes_are_on_the_next_page(t):
+    for name in ["paged-first"] + [f"paged-{number}" for number in range(99)] + ["paged-last"]:
+        t.shop.make("/api/v1/namespaces/default/serviceaccounts", name)
+    t.page.go("#/changes")
+    t.page.shows("paged-last")
+    t.page.lacks("paged-first")
+    t.page.click("Older changes")
+    t.page.shows("paged-first")
+    t.page.lacks("paged-last")
+
+
 def test_the_help_and_the_choice_of_a_namespace(t):
     page = t.page
     page.go("#/list/pods")

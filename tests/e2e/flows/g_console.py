@@ -33,6 +33,11 @@ spec:
         command: [sh, -c, {json.dumps(SCRIPT)}]
         env: [{{name: PAGE, value: {json.dumps(THIEF)}}}]
         resources: {{requests: {{cpu: 10m, memory: 16Mi}}}}
+      - name: side
+        image: {IMAGE}
+        command: [sh, -c, "if [ -e /state/ran ]; then echo second run; exec sleep 3600; fi; touch /state/ran; echo first run"]
+        volumeMounts: [{{name: state, mountPath: /state}}]
+      volumes: [{{name: state, emptyDir: {{}}}}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -41,6 +46,20 @@ roleRef: {{apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster
 subjects: [{{kind: ServiceAccount, name: default, namespace: {NS}}}]
 """
 TALKER_PAGE = f"#/object/deployments.apps/{NS}/talker"
+
+
+def choose_logs(c, page):
+    name = c.get("pods", "-n", NS)["items"][0]["metadata"]["name"]
+    page.choose("Pod", name)
+    wait_until("only the chosen pod's log is shown", 30, lambda: page.text(".log").count("hello") == 1 and f"from {name}" in page.text(".log"))
+    page.click("Summary", ".tabs a")  # forgets the filter
+    page.click("Logs", ".tabs a")
+    page.choose("Container", "side")
+    page.shows("second run", ".log")
+    page.lacks("hello", ".log")
+    page.click("Before the last restart")
+    page.shows("first run", ".log")
+    page.lacks("second run", ".log")
 
 
 def use_shell_and_logs(c, page):
@@ -66,6 +85,7 @@ def use_shell_and_logs(c, page):
     page.lacks("written in vi", ".log")
     c.kubectl("scale", "deployment/talker", "-n", NS, "--replicas=2")
     wait_until("the log of the new pod appears", 90, lambda: page.text(".log").count("hello") == 2)
+    choose_logs(c, page)
     page.click("Summary", ".tabs a")
     page.shows("of 16 MiB requested")
 
