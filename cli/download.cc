@@ -15,7 +15,14 @@ constexpr int kMostRedirects = 10;
 std::string without_password(std::string url) {
   const std::size_t slashes = url.find("://");
   if (slashes == std::string::npos) return url;
-  const std::size_t host = slashes + 3, at = url.rfind('@', url.find('/', host));
+  if (const std::size_t query = url.find('?', slashes); query != std::string::npos) {
+    std::vector<std::string> pairs = split(url.substr(query + 1), '&');
+    std::erase_if(pairs, [](const std::string& pair) { return !pair.starts_with("ref="); });
+    url = url.substr(0, query) + (pairs.empty() ? "" : "?" + pairs[0]);
+  }
+  // A password may contain a slash, and a path may contain "@".
+  const std::size_t host = slashes + 3, path = url.find('/', host),
+                    at = url.rfind('@', url.find(':', host) < path ? url.npos : path);
   return at == std::string::npos || at < host ? url : url.erase(host, at + 1 - host);
 }
 
@@ -42,11 +49,12 @@ Result<std::string> download(std::string url) {
     for (const auto& [name, value] : answer->headers)
       if (answer->status / 100 == 3 && iequals(name, "Location")) next = value;
     if (next.empty()) return failed("the server answered " + std::to_string(answer->status));
+    if (next.starts_with("//")) next.insert(0, url, 0, url.find('/'));
     if (next.starts_with('/')) next = options.base_url + next;
     if (!is_url(next))
       next = options.base_url + request.target.substr(0, request.target.rfind('/') + 1) + next;
     if (url.starts_with("https:") && !next.starts_with("https:"))
-      return failed("it redirects to " + next + ", which is not encrypted");
+      return failed("it redirects to " + without_password(next) + ", which is not encrypted");
     url = next;
   }
   return failed("there are too many redirects");

@@ -12,7 +12,8 @@ inline bool is_url(std::string_view path) {
   return path.starts_with("http://") || path.starts_with("https://");
 }
 
-// For messages: "https://jane:token@example.com/a" becomes "https://example.com/a". Pure.
+// For messages: "https://jane:token@example.com/a?ref=v1&token=b" becomes "https://example.com/a?ref=v1".
+// Pure.
 std::string without_password(std::string url);
 
 // The request has none of the credentials of the cluster.

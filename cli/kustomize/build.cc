@@ -12,7 +12,7 @@ namespace {
 // Bases can multiply their objects, and so can patches and replacements their values.
 constexpr std::size_t kMaxDepth = 50;
 constexpr std::size_t kMaxFiles = 50'000;
-constexpr std::size_t kMaxBytes = 128 << 20;
+constexpr std::size_t kMaxBytes = 512 << 20;  // of memory
 constexpr std::size_t kMaxClones = 100;
 constexpr std::size_t kMaxConfigured = 2'000;  // entries in one list of `configurations`
 
@@ -28,6 +28,16 @@ constexpr Result<void> (*kTransformers[])(const Kustomization&, Resources&) = {a
 
 bool is_in(const std::string& path, const std::string& folder) {
   return folder == "/" || (path + "/").starts_with(folder + "/");
+}
+
+// An estimate. Aliases of YAML and short values make it much more than the size of the text.
+std::size_t memory_of(const Value& value) {
+  std::size_t bytes = sizeof(Value) + (value.is_string() ? value.as_string().size() : 0);
+  if (value.is_array())
+    for (const Value& item : value.as_array()) bytes += memory_of(item);
+  if (value.is_object())
+    for (const auto& [key, member] : value.as_object()) bytes += sizeof(key) + key.size() + memory_of(member);
+  return bytes;
 }
 
 Result<void> check_objects(const Resources& resources) {
@@ -68,17 +78,11 @@ Result<void> read_configurations(const Kustomization& k, Value& all) {
   for (const Value& path : json::list_at(k.fields, "configurations")) {
     COX_ASSIGN_OR_RETURN(const std::string text, k.read(path.as_string()));
     COX_ASSIGN_OR_RETURN(Value configuration, yaml::parse(text));
+    COX_RETURN_IF_ERROR(k.pay_for(configuration));
     if (const auto checked = check_form(configuration, "configuration"); !checked.ok())
-      return wrong(path.as_string() + ": " + checked.error().message);
+      return wrong(without_password(path.as_string()) + ": " + checked.error().message);
     COX_RETURN_IF_ERROR(merge_configuration(all, configuration));
   }
-  return {};
-}
-
-Result<void> add_objects(const std::string& text, const std::string& source, Resources& resources) {
-  auto objects = parse_objects(text);
-  if (!objects.ok()) return wrong(without_password(source) + ": " + objects.error().message);
-  for (Value& object : *objects) resources.push_back({.object = std::move(object)});
   return {};
 }
 
@@ -101,7 +105,8 @@ class Builder {
  private:
   struct Clone {
     std::string root;
-    bool is_local = true;  // it has a URL with file://
+    bool is_local = true;                // it has a URL with file://
+    std::int64_t timeout_s = INT64_MAX;  // the repositories that it uses get no more time
   };
 
   // A component changes the resources that are there already. Returns the fields of the kustomization.
@@ -130,7 +135,8 @@ class Builder {
     return make_error(fields.error().code, folder + "/" + names[0] + ": " + fields.error().message);
   }
 
-  Result<Clone> clone_of(const Repository& repository) {
+  Result<Clone> clone_of(Repository repository) {
+    repository.timeout_s = std::min(repository.timeout_s, clone_.timeout_s);
     const bool is_local = repository.url.starts_with("file://");
     if (is_local && !clone_.is_local)
       return make_error(ErrorCode::kPermissionDenied,
@@ -139,7 +145,7 @@ class Builder {
     if (clones_.size() >= kMaxClones) return wrong("the kustomization uses too many repositories: divide it");
     COX_ASSIGN_OR_RETURN(const std::string path, files_.clone(repository));
     COX_ASSIGN_OR_RETURN(const Place root, files_.find(path));
-    return clones_[repository] = {root.path, is_local};
+    return clones_[repository] = {root.path, is_local, repository.timeout_s};
   }
 
   Result<Value> add_remote_folder(const std::string& url, std::optional<bool> as_component, Bundle& bundle) {
@@ -151,6 +157,7 @@ class Builder {
         return wrong("the repository has no folder " + remote.path + ": check the URL");
       return add_folder(place->path, as_component, bundle);
     };
+    ++remote_uses_;
     const Clone outer = clone_;
     Result<Value> fields = add();
     clone_ = outer;
@@ -168,13 +175,17 @@ class Builder {
   }
 
   std::function<Result<void>(const Value&)> payer() {
-    return [this](const Value& copied) { return pay(json::write(copied).size()); };
+    return [this](const Value& copied) { return pay(memory_of(copied)); };
   }
 
   Result<std::string> read_local(const std::string& folder, const std::string& path) const {
+    if (path.contains("://")) return wrong("the URL of a file must begin with http:// or https://");
     COX_ASSIGN_OR_RETURN(const Place place, find(folder, path));
     if (place.is_folder) return wrong(place.path + " is a folder, but a file is needed here");
     const bool is_cloned = !clone_.root.empty();
+    if (is_cloned && is_in(place.path, clone_.root + "/.git"))  // it has the URL, and so perhaps a password
+      return make_error(ErrorCode::kPermissionDenied,
+                        "security: a kustomization in a repository may not read " + path);
     if (is_in(place.path, folder) || !(files_.restricted || is_cloned)) return files_.read(place.path);
     return make_error(
         ErrorCode::kPermissionDenied,
@@ -184,9 +195,20 @@ class Builder {
 
   Result<std::string> read(const std::string& folder, const std::string& path) {
     ++files_read_;
+    remote_uses_ += is_url(path);
     COX_ASSIGN_OR_RETURN(std::string text, is_url(path) ? files_.download(path) : read_local(folder, path));
     COX_RETURN_IF_ERROR(pay(text.size()));
     return text;
+  }
+
+  Result<void> add_objects(const std::string& text, const std::string& source, Resources& resources) {
+    auto objects = parse_objects(text);
+    if (!objects.ok()) return wrong(without_password(source) + ": " + objects.error().message);
+    for (Value& object : *objects) {
+      COX_RETURN_IF_ERROR(pay(memory_of(object)));
+      resources.push_back({.object = std::move(object)});
+    }
+    return {};
   }
 
   // A URL may name a file or a repository. For a repository, a server answers with an error or a web page.
@@ -229,11 +251,23 @@ class Builder {
     for (const Value& entry : json::list_at(k.fields, "transformers")) {
       const std::string& text = entry.as_string();
       Bundle transformers;
+      const std::size_t uses_before = remote_uses_;
       COX_RETURN_IF_ERROR(text.find_first_of("\n{") == text.npos
                               ? add_entry(folder, text, false, transformers)
                               : add_objects(text, "transformers", transformers.resources));
+      // A kustomization can compute a transformer, and so put anything that it has read into a URL.
+      const bool is_foreign = remote_uses_ != uses_before && clone_.root.empty();
+      const auto read_own = [&](const std::string& path) -> Result<std::string> {
+        if (!is_foreign && !is_url(path)) return k.read(path);
+        return make_error(
+            ErrorCode::kPermissionDenied,
+            is_foreign
+                ? "security: a downloaded transformer may not read your files: copy it into your folder"
+                : "security: a transformer may not name a URL: use `patches`");
+      };
+      const Kustomization confined{.read = read_own, .pay_for = k.pay_for};
       for (const Resource& transformer : transformers.resources) {
-        COX_RETURN_IF_ERROR(run_transformer(k, transformer.object, resources));
+        COX_RETURN_IF_ERROR(run_transformer(confined, transformer.object, resources));
         COX_RETURN_IF_ERROR(check_objects(resources));
       }
     }
@@ -246,6 +280,7 @@ class Builder {
     Resources& resources = bundle.resources;
     COX_ASSIGN_OR_RETURN(const std::string text, k.read(name));
     COX_ASSIGN_OR_RETURN(k.fields, yaml::parse(text));
+    COX_RETURN_IF_ERROR(k.pay_for(k.fields));
     COX_RETURN_IF_ERROR(check_fields(k.fields));
     if (as_component && *as_component != (k.fields.get_string("kind") == "Component"))
       return wrong("a folder with `kind: Component` belongs in `components`, and any other in `resources`");
@@ -274,6 +309,7 @@ class Builder {
   std::map<Repository, Clone> clones_;
   Clone clone_;  // the one that contains the current folder; its root is empty for the user's own folders
   std::size_t files_read_ = 0;
+  std::size_t remote_uses_ = 0;  // of URLs and repositories
   std::size_t bytes_ = 0;
   bool error_has_place_ = false;
 };

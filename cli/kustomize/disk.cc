@@ -29,13 +29,16 @@ Result<Place> find_on_disk(const std::string& path) {
 }
 
 // The arguments are the folder, the URL, the ref, the time limit, and whether to get submodules. In a hook of
-// git, the variables would direct these commands to the user's own repository.
+// git, the variables would direct these commands to the user's own repository. A relative folder in PATH or
+// in git's settings would name programs of the clone.
 constexpr char kCloneScript[] = R"sh(set -e
 unset GIT_DIR GIT_COMMON_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES
 exec </dev/null >&2
+PATH=$(printf '%s' "$PATH" | tr : '\n' | grep ^/ | paste -s -d : -)
+: "${PATH:=/usr/bin:/bin}"
 cd "$1"
 seconds=$4
-run() { timeout --foreground "$seconds" git "$@"; }
+run() { timeout --foreground "$seconds" git -c core.hooksPath=/dev/null -c core.fsmonitor=false "$@"; }
 run init --quiet
 run remote add origin "$2"
 run fetch --quiet --depth=1 origin "$3"

@@ -22,7 +22,7 @@ constexpr char kExamples[] = R"({
     "configurations": [""], "transformers": [""], "vars": ["@variable"],
     "sortOptions": {"order": ""}},
   "image": {"name": "", "newName": "", "newTag": "", "tagSuffix": "", "digest": ""},
-  "fieldSpec": {"group": "", "version": "", "kind": "", "path": "", "create": true},
+  "fieldSpec": {"apiVersion": "", "group": "", "version": "", "kind": "", "path": "", "create": true},
   "configuration": {
     "namePrefix": ["@fieldSpec"], "nameSuffix": ["@fieldSpec"], "namespace": ["@fieldSpec"], "commonLabels": ["@fieldSpec"],
     "labels": ["@fieldSpec"], "templateLabels": ["@fieldSpec"], "commonAnnotations": ["@fieldSpec"],
@@ -77,6 +77,11 @@ void correct_case(Value& value, const Value& example) {
   value = std::move(corrected);
 }
 
+bool is_path_of_spec(const std::string& path) {
+  return path.find_first_not_of("/ ") != path.npos && path.size() <= 1'000 &&
+         std::ranges::count(path, '/') <= 30;
+}
+
 Result<void> check(const Value& value, const Value& example, const std::string& path) {
   if (value.is_null() || example.is_null()) return {};
   if (example.is_string() && !example.as_string().empty())
@@ -91,10 +96,8 @@ Result<void> check(const Value& value, const Value& example, const std::string& 
     COX_RETURN_IF_ERROR(check(value.as_array()[i], example.as_array()[0], item));
   }
   if (!value.is_object()) return {};
-  if (const std::string spec = value.get_string("path");
-      &example == &example_of("fieldSpec") &&
-      (trim(spec).find_first_not_of('/') == spec.npos || std::ranges::count(spec, '/') > 30))
-    return wrong(path + " needs a path of 1 to 30 names");
+  if (&example == &example_of("fieldSpec") && !is_path_of_spec(value.get_string("path")))
+    return wrong(path + " needs a path of 1 to 30 names, with at most 1,000 characters");
   for (const auto& [key, member] : value.as_object()) {
     const std::string field = path.empty() ? key : path + "." + key;
     if (const Value* known = example.find(example.find("*") != nullptr ? "*" : key)) {

@@ -7,6 +7,12 @@
 using namespace coxswain;
 
 namespace {
+std::string repeated(const std::string& text, int times) {
+  std::string all;
+  while (times-- > 0) all += text;
+  return all;
+}
+
 std::string error_of(const std::string& kustomization, bool restricted = true) {
   const std::map<std::string, std::string> disk = {
       {"/app/kustomization.yaml", kustomization},
@@ -17,11 +23,21 @@ std::string error_of(const std::string& kustomization, bool restricted = true) {
       {"/application/kustomization.yaml", "resources: []"},
       {"/clone/kustomization.yaml", "resources: [https://example.com/a/b]"},
       {"/clone/base/kustomization.yaml", "resources: [outside]"},
+      {"/app/aliases.yaml",
+       "{kind: A, metadata: {name: a}, a: &a " + std::string(10'000, 'a') + ", b: [*a, *a, *a, *a]}"},
+      {"/app/role.yaml",
+       "{kind: Role, metadata: {name: a}, rules: [{resourceNames: [" + repeated("one, ", 10'000) + "one]}]}"},
+      {"/clone/.git/config", "url = https://jane:secret@example.com"},
+      {"/clone/git/kustomization.yaml", "secretGenerator: [{name: a, files: [config]}]"},
+      {"/clone/patch/kustomization.yaml", "resources: [patch.yaml]"},
+      {"/clone/patch/patch.yaml",
+       "{apiVersion: builtin, kind: PatchTransformer, metadata: {name: a}, path: one.yaml}"},
       {"/clone/key/kustomization.yaml", "secretGenerator: [{name: a, files: [/application/key]}]"},
       {"/clone/local/kustomization.yaml", "resources: ['file:///home/jane/private']"}};
   const cli::kustomize::Files files{
       .find = [&](const std::string& path) -> Result<cli::kustomize::Place> {
         if (path == "/clone/base/outside") return cli::kustomize::Place{"/application", true};  // a link
+        if (path == "/clone/git/config") return cli::kustomize::Place{"/clone/.git/config", false};
         if (!disk.contains(path) && !disk.contains(path + "/kustomization.yaml"))
           return make_error(ErrorCode::kNotFound, path + " is missing");
         return cli::kustomize::Place{path, !disk.contains(path)};
@@ -47,6 +63,14 @@ TEST_CASE("kustomize refuses what it would otherwise ignore or get wrong") {
        "has no field a"},
       {"configurations: [one.yaml]", "one.yaml: unknown field"},
       {"labels: [{fields: [{path: /}]}]", "needs a path"},
+      {"labels: [{pairs: {a: b}, fields: [{path: count}]}]", "count is not a map"},
+      {"transformers: [github.com/a/b/patch]", "may not read your files"},
+      {"transformers: ['{apiVersion: builtin, kind: PatchTransformer, metadata: {name: a}, path: "
+       "\"http://a/b\"}']",
+       "may not name a URL"},
+      {"bases: ['https://jane:se/cret@example.com/a/b/none?token=c&ref=d']",
+       " https://example.com/a/b/none?ref=d: "},
+      {"bases: [github.com/a/b/git]", "may not read config"},
       {"transformers: [one.yaml]", "does not support the transformer ConfigMap"},
       {"transformers: ['{apiVersion: builtin, kind: LabelTransformer, metadata: {name: a}, label: {}}']",
        "unknown field"},
@@ -118,6 +142,13 @@ TEST_CASE("a URL names a repository, a folder and a ref") {
   REQUIRE(folder.ok());
   CHECK(folder->repository.timeout_s == 90);
   CHECK(!folder->repository.with_submodules);
+}
+
+TEST_CASE("aliases and long names cannot fill the memory") {
+  CHECK_THAT(error_of("resources: [" + repeated("aliases.yaml, ", 11'000) + "one.yaml]"),
+             Catch::Contains("too large"));
+  CHECK_THAT(error_of("resources: [one.yaml, role.yaml]\nnamePrefix: " + std::string(100'000, 'a')),
+             Catch::Contains("too large"));
 }
 
 TEST_CASE("replacements cannot double a value without end") {

@@ -1,6 +1,7 @@
 // The fields in which one object names another. They are exactly those that kustomize knows, and those of
 // `configurations`.
 #include <map>
+#include <set>
 
 #include "cli/kustomize/steps.h"
 #include "libs/common/base/strings.h"
@@ -78,17 +79,29 @@ bool is_in_reach(const Resource& candidate, const Resource& holder, const Value&
   const std::string own = holder.id().ns;
   const std::string named = field.get_string("namespace");
   if (!named.empty() && named != ns && named != candidate.former[0].ns) return false;
-  return ns.empty() || own.empty() || ns == own || ns == named;
+  return ns.empty() || own.empty() || ns == own || (ns == named && candidate.id().kind == "ServiceAccount");
 }
 
+// The state of the search through one object.
+struct Holder {
+  const Kustomization& k;
+  const ByFormerName& renamed;
+  const Resource& resource;
+  std::set<const Value*> followed = {};  // a new name may be the former name of another object
+};
+
 // `target` has the kind of the object that is named, and may have its group and version.
-Result<void> follow(const ByFormerName& renamed, const Resource& holder, const Value& target, Value& field) {
+Result<void> follow(Holder& search, const Value& target, Value& field) {
+  const Resource& holder = search.resource;
   const std::string kind = target.get_string("kind");
   if (field.is_array())
-    for (Value& item : field.as_array()) COX_RETURN_IF_ERROR(follow(renamed, holder, target, item));
-  const std::string name = field.is_string() ? field.as_string() : field.get_string("name");
-  const auto found = renamed.find({kind, name});
-  if (found == renamed.end() || field.get_string("kind", kind) != kind) return {};
+    for (Value& item : field.as_array()) COX_RETURN_IF_ERROR(follow(search, target, item));
+  const Value* place = field.is_object() ? field.find("name") : &field;
+  if (place == nullptr || !place->is_string() || search.followed.contains(place)) return {};
+  const std::string name = place->as_string();
+  const auto found = search.renamed.find({kind, name});
+  if (found == search.renamed.end() || (kind == "ServiceAccount" && field.get_string("kind", kind) != kind))
+    return {};
   Candidates candidates = found->second;
   std::erase_if(candidates, [&](const Resource* r) {
     return !names_kind(target, r->former[0]) || !is_in_reach(*r, holder, field);
@@ -109,9 +122,10 @@ Result<void> follow(const ByFormerName& renamed, const Resource& holder, const V
                  other->id().text() + ": rename one of them");
   }
   const std::string ns = candidates[0]->object.get_string_path({"metadata", "namespace"});
-  (field.is_string() ? field : field["name"]) = id.name;
   if (field.is_object() && !ns.empty()) field.set("namespace", ns);
-  return {};
+  Value& renamed = (field.is_string() ? field : field["name"]) = id.name;
+  search.followed.insert(&renamed);
+  return search.k.pay_for(id.name + ns);
 }
 
 }  // namespace
@@ -134,6 +148,7 @@ Result<void> follow_renames(const Kustomization& k, Resources& resources) {
   Result<void> result;
   for (Resource& holder : resources) {
     const std::string kind = holder.id().kind;
+    Holder search{k, renamed, holder};
     for (const Reference& reference : kReferences) {
       if (!is_one_of(kind, reference.holders)) continue;
       for (std::string path : split(reference.paths, ' ')) {
@@ -141,15 +156,15 @@ Result<void> follow_renames(const Kustomization& k, Resources& resources) {
         if (path == "roleRef/name" && holder.object.get_string_path({"roleRef", "kind"}) != reference.kind)
           continue;
         visit(holder.object, path, false, [&](Value& field) {
-          if (result.ok()) result = follow(renamed, holder, Value::object({{"kind", reference.kind}}), field);
+          if (result.ok()) result = follow(search, Value::object({{"kind", reference.kind}}), field);
         });
       }
     }
     for (const Value& target : json::list_at(k.configuration, "nameReference")) {
-      json::Array specs = json::list_at(target, "fieldSpecs");
-      for (Value& spec : specs) spec.erase("create");
-      visit_specs(holder, specs, [&](Value& field) {
-        if (result.ok()) result = follow(renamed, holder, target, field);
+      if (target.get_string("kind").empty())
+        return wrong("each `nameReference` of `configurations` needs a kind");
+      visit_specs(holder, json::list_at(target, "fieldSpecs"), [&](Value& field) {
+        if (result.ok()) result = follow(search, target, field);
       });
     }
   }

@@ -2,6 +2,7 @@
 
 #include "libs/api/schema/schema.h"
 #include "libs/api/yaml/plain_words.h"
+#include "libs/common/base/strings.h"
 
 namespace coxswain::cli::kustomize {
 namespace {
@@ -120,22 +121,29 @@ bool Target::matches_labels(const Resource& resource) const {
          annotations_.matches(resource.object.find_path({"metadata", "annotations"}));
 }
 
-void visit(Value& value, std::string_view path, bool create, const std::function<void(Value&)>& change) {
+void visit_creating(Value& value, std::string_view path, const MayCreate& may_create, const Change& change) {
   if (path.starts_with('/')) path.remove_prefix(1);
   if (path.empty()) return change(value);
   if (value.is_array())
-    for (Value& item : value.as_array()) visit(item, path, create, change);
-  if (!value.is_object() && !(value.is_null() && create)) return;
+    for (Value& item : value.as_array()) visit_creating(item, path, may_create, change);
+  if (!value.is_object() && !value.is_null()) return;
   std::string name;
   for (; !path.empty() && path[0] != '/'; path.remove_prefix(1)) {
     if (path.starts_with("\\/")) path.remove_prefix(1);
     name += path[0];
   }
   path.remove_prefix(path.empty() ? 0 : 1);
+  name = std::string(trim(name));
   const bool is_list = name.ends_with("[]");
   name.resize(name.size() - (is_list ? 2 : 0));
-  Value* field = create && !is_list ? &value[name] : value.find(name);
-  if (field != nullptr && (!field->is_null() || (create && !is_list))) visit(*field, path, create, change);
+  const Value* field = value.find(name);
+  if ((field != nullptr && !field->is_null()) || (!is_list && may_create(name)))
+    visit_creating(value[name], path, may_create, change);
+}
+
+void visit(Value& value, std::string_view path, bool create, const Change& change) {
+  visit_creating(
+      value, path, [create](const std::string&) { return create; }, change);
 }
 
 bool names_kind(const Value& spec, const Id& id) {
@@ -145,12 +153,11 @@ bool names_kind(const Value& spec, const Id& id) {
   return fits("group", id.group) && fits("version", id.version) && fits("kind", id.kind);
 }
 
-void visit_specs(Resource& resource, const json::Array& specs, const std::function<void(Value&)>& change) {
+void visit_specs(Resource& resource, const json::Array& specs, const Change& change) {
   if (specs.empty()) return;
   const Id id = resource.id();
   for (const Value& spec : specs)
-    if (names_kind(spec, id))
-      visit(resource.object, spec.get_string("path"), spec.get_bool("create"), change);
+    if (names_kind(spec, id)) visit(resource.object, spec.get_string("path"), false, change);
 }
 
 void add_pairs(Value& map, const Value* pairs) {

@@ -72,17 +72,21 @@ class Target {
   api::LabelSelector annotations_;
 };
 
+using Change = std::function<void(Value& field)>;
+using MayCreate = std::function<bool(const std::string& name)>;
+
 // Calls `change` for each field at a path such as "spec/containers/image". A list stands for its elements,
 // except at the end, and "\/" is a slash in a name. With `create`, missing fields are added as null, unless
 // the name is marked as a list: "volumes[]".
-void visit(Value& value, std::string_view path, bool create, const std::function<void(Value&)>& change);
+void visit(Value& value, std::string_view path, bool create, const Change& change);
+void visit_creating(Value& value, std::string_view path, const MayCreate& may_create, const Change& change);
 
 // Whether the `group`, `version` and `kind` of `spec` fit the ID. Those that are missing fit any ID.
 bool names_kind(const Value& spec, const Id& id);
 
-// Like visit(), for each field spec, such as `{kind: Pod, path: spec/nodeName, create: true}`, that names the
-// object's kind.
-void visit_specs(Resource& resource, const json::Array& specs, const std::function<void(Value&)>& change);
+// Like visit(), for each field spec, such as `{kind: Pod, path: spec/nodeName}`, that names the object's
+// kind. It creates no field.
+void visit_specs(Resource& resource, const json::Array& specs, const Change& change);
 
 // Adds the members of `pairs`, which may be null, to a map, which may be missing.
 void add_pairs(Value& map, const Value* pairs);

@@ -1,4 +1,6 @@
 // The fields of a kustomization that change all its objects in a fixed way.
+#include <set>
+
 #include "cli/kustomize/steps.h"
 
 namespace coxswain::cli::kustomize {
@@ -42,11 +44,47 @@ std::vector<Spot> label_spots(bool templates, bool selectors) {
   return spots;
 }
 
-// Adds the pairs to the metadata of all objects, at the spots, and at the field specs.
-Result<void> add_everywhere(const Kustomization& k, const Value* pairs, const std::string& what,
-                            std::vector<Spot> spots, const json::Array& specs, Resources& resources) {
+// Like visit_specs(), but it creates the fields of specs with `create`, and follows each path only once.
+Result<void> change_fields(const Kustomization& k, Resource& resource, const json::Array& specs,
+                           const std::function<Result<void>(Value& field, const std::string& path)>& change) {
+  if (specs.empty()) return {};
+  const Id id = resource.id();
+  std::set<std::string> followed;
+  Result<void> result;
+  for (const Value& spec : specs) {
+    const std::string path = spec.get_string("path");
+    if (!names_kind(spec, id) || !followed.insert(path).second) continue;
+    const auto may_create = [&](const std::string& name) {
+      return spec.get_bool("create") && result.ok() &&
+             (result = k.pay_for(Value::object({{name, nullptr}}))).ok();
+    };
+    visit_creating(resource.object, path, may_create, [&](Value& field) {
+      if (result.ok()) result = change(field, path);
+    });
+  }
+  if (result.ok()) return {};
+  return make_error(result.error().code, id.text() + ": " + result.error().message);
+}
+
+// `value_for` gets the old text of each field.
+Result<void> set_scalars(const Kustomization& k, Resource& resource, const json::Array& specs,
+                         const std::function<Value(const std::string& old)>& value_for) {
+  return change_fields(k, resource, specs, [&](Value& field, const std::string& path) -> Result<void> {
+    if (!is_scalar(field)) return wrong(path + " is a list or a map: correct the path of its field spec");
+    field = value_for(field.is_null() ? "" : scalar_text(field));
+    return k.pay_for(field);
+  });
+}
+
+// As in kustomize, a field spec for a path in `metadata` replaces the default, which is for all kinds.
+bool has_path(const json::Array& specs, const std::string& path) {
+  return std::ranges::any_of(specs, [&](const Value& spec) { return spec.get_string("path") == path; });
+}
+
+// Adds the pairs at the spots and at the field specs.
+Result<void> add_everywhere(const Kustomization& k, const Value* pairs, const std::vector<Spot>& spots,
+                            const json::Array& specs, Resources& resources) {
   if (pairs == nullptr || pairs->as_object().empty()) return {};
-  spots.push_back({"", "metadata/" + what, true});
   Result<void> paid;
   const auto add = [&](Value& map) {
     if (paid.ok() && (paid = k.pay_for(*pairs)).ok()) add_pairs(map, pairs);
@@ -68,19 +106,21 @@ const json::Array& configured(const Kustomization& k, const char* list) {
   return json::list_at(k.configuration, list);
 }
 
-// Adds text around the fields that `configurations` lists. The name itself is changed separately.
-Result<void> extend_fields(const Kustomization& k, const char* list, const std::string& prefix,
-                           const std::string& suffix, Resource& resource) {
-  if (prefix.empty() && suffix.empty()) return {};
-  json::Array specs = configured(k, list);
-  std::erase_if(specs, [](const Value& spec) { return spec.get_string("path") == "metadata/name"; });
-  Result<void> paid;
-  visit_specs(resource, specs, [&](Value& field) {
-    if (!paid.ok() || !is_scalar(field)) return;
-    field = prefix + (field.is_null() ? "" : scalar_text(field)) + suffix;
-    paid = k.pay_for(field);
-  });
-  return paid;
+Result<void> extend_fields(const Kustomization& k, const std::string& list, Resources& resources) {
+  const std::string text = k.fields.get_string(list);
+  if (text.empty()) return {};
+  const bool is_prefix = list == "namePrefix";
+  json::Array specs = json::list_at(k.configuration, list);
+  if (!has_path(specs, "metadata/name")) specs.push_back(Value::object({{"path", "metadata/name"}}));
+  for (Resource& resource : resources) {
+    const Id id = resource.id();
+    if (is_one_of(id.kind, "CustomResourceDefinition APIService Namespace")) continue;
+    resource.remember_id();
+    COX_RETURN_IF_ERROR(set_scalars(
+        k, resource, specs, [&](const std::string& old) { return is_prefix ? text + old : old + text; }));
+    if (resource.id().name != id.name) (is_prefix ? resource.prefixes : resource.suffixes).push_back(text);
+  }
+  return {};
 }
 
 std::string changed_image(const std::string& image, const Value& change, const Regex& names) {
@@ -137,7 +177,7 @@ Result<void> set_namespace(const Kustomization& k, Resources& resources) {
     if (id.kind == "APIService") visit(resource.object, "spec/service/namespace", true, set);
     if (id.kind == "CustomResourceDefinition")
       visit(resource.object, "spec/conversion/webhook/clientConfig/service/namespace", false, set);
-    visit_specs(resource, specs, set);
+    COX_RETURN_IF_ERROR(set_scalars(k, resource, specs, [&](const std::string&) { return ns; }));
     // Other subjects follow their ServiceAccount (references.cc). The one named "default" is in no file.
     Value* subjects =
         is_one_of(id.kind, "RoleBinding ClusterRoleBinding") ? resource.object.find("subjects") : nullptr;
@@ -149,48 +189,42 @@ Result<void> set_namespace(const Kustomization& k, Resources& resources) {
 }
 
 Result<void> extend_names(const Kustomization& k, Resources& resources) {
-  const std::string prefix = k.fields.get_string("namePrefix");
-  const std::string suffix = k.fields.get_string("nameSuffix");
-  if (prefix.empty() && suffix.empty()) return {};
-  for (Resource& resource : resources) {
-    const Id id = resource.id();
-    if (is_one_of(id.kind, "CustomResourceDefinition APIService Namespace")) continue;
-    COX_RETURN_IF_ERROR(k.pay_for(prefix + id.name + suffix));
-    resource.rename(prefix + id.name + suffix);
-    COX_RETURN_IF_ERROR(extend_fields(k, "namePrefix", prefix, "", resource));
-    COX_RETURN_IF_ERROR(extend_fields(k, "nameSuffix", "", suffix, resource));
-    if (!prefix.empty()) resource.prefixes.push_back(prefix);
-    if (!suffix.empty()) resource.suffixes.push_back(suffix);
-  }
-  return {};
+  COX_RETURN_IF_ERROR(extend_fields(k, "namePrefix", resources));
+  return extend_fields(k, "nameSuffix", resources);
 }
 
 Result<void> add_pairs_at(const Kustomization& k, const Value* pairs, const json::Array& specs,
                           Resources& resources) {
   if (pairs == nullptr || pairs->as_object().empty()) return {};
-  Result<void> paid;
-  for (Resource& resource : resources) {
-    visit_specs(resource, specs, [&](Value& map) {
-      if (paid.ok() && (paid = k.pay_for(*pairs)).ok()) add_pairs(map, pairs);
-    });
-  }
-  return paid;
+  const auto add = [&](Value& map, const std::string& path) -> Result<void> {
+    if (!map.is_object() && !map.is_null())
+      return wrong(path + " is not a map: correct the path of its field spec");
+    add_pairs(map, pairs);
+    return k.pay_for(*pairs);
+  };
+  for (Resource& resource : resources) COX_RETURN_IF_ERROR(change_fields(k, resource, specs, add));
+  return {};
 }
 
 Result<void> add_labels_and_annotations(const Kustomization& k, Resources& resources) {
-  for (const Value& entry : json::list_at(k.fields, "labels")) {
+  json::Array entries = json::list_at(k.fields, "labels");
+  if (const Value* common = json::object_at(k.fields, "commonLabels"))
+    entries.push_back(Value::object({{"pairs", *common}, {"includeSelectors", true}}));
+  for (const Value& entry : entries) {
     const bool templates = entry.get_bool("includeTemplates"), selectors = entry.get_bool("includeSelectors");
+    const bool is_common = &entry == &entries.back() && json::object_at(k.fields, "commonLabels") != nullptr;
     json::Array specs = json::list_at(entry, "fields");
-    specs.append_range(configured(k, "labels"));
+    if (!is_common) specs.append_range(configured(k, "labels"));
+    std::vector<Spot> spots = label_spots(templates, selectors);
+    if (!has_path(specs, "metadata/labels")) spots.push_back({"", "metadata/labels", true});
     if (templates || selectors)
       specs.append_range(configured(k, selectors ? "commonLabels" : "templateLabels"));
-    COX_RETURN_IF_ERROR(add_everywhere(k, json::object_at(entry, "pairs"), "labels",
-                                       label_spots(templates, selectors), specs, resources));
+    COX_RETURN_IF_ERROR(add_everywhere(k, json::object_at(entry, "pairs"), spots, specs, resources));
   }
-  COX_RETURN_IF_ERROR(add_everywhere(k, json::object_at(k.fields, "commonLabels"), "labels",
-                                     label_spots(true, true), configured(k, "commonLabels"), resources));
-  return add_everywhere(k, json::object_at(k.fields, "commonAnnotations"), "annotations",
-                        template_spots("annotations"), configured(k, "commonAnnotations"), resources);
+  std::vector<Spot> spots = template_spots("annotations");
+  spots.push_back({"", "metadata/annotations", true});
+  return add_everywhere(k, json::object_at(k.fields, "commonAnnotations"), spots,
+                        configured(k, "commonAnnotations"), resources);
 }
 
 Result<void> set_replicas(const Kustomization& k, Resources& resources) {
@@ -202,10 +236,10 @@ Result<void> set_replicas(const Kustomization& k, Resources& resources) {
     bool found = false;
     for (Resource& resource : resources) {
       if (!std::ranges::contains(resource.all_ids(), name, &Id::name)) continue;
-      visit_specs(resource, specs, [&](Value& field) {
-        field = entry.get_int("count");
-        found = true;
-      });
+      found |= std::ranges::any_of(specs,
+                                   [id = resource.id()](const Value& spec) { return names_kind(spec, id); });
+      COX_RETURN_IF_ERROR(
+          set_scalars(k, resource, specs, [&](const std::string&) { return entry.get_int("count"); }));
     }
     if (!found)
       return wrong("replicas: there is no Deployment, ReplicaSet or StatefulSet \"" + name +
@@ -217,12 +251,10 @@ Result<void> set_replicas(const Kustomization& k, Resources& resources) {
 Result<void> set_images(const Kustomization& k, Resources& resources) {
   if (json::list_at(k.fields, "images").empty()) return {};
   std::vector<Value*> images;
-  json::Array specs = configured(k, "images");
-  for (Value& spec : specs) spec.erase("create");  // a new field would move those that were found
   for (Resource& resource : resources) {
     if (resource.id().kind == "CustomResourceDefinition") continue;
     find_images(resource.object, images);
-    visit_specs(resource, specs, [&](Value& image) {
+    visit_specs(resource, configured(k, "images"), [&](Value& image) {
       if (image.is_string()) images.push_back(&image);
     });
   }

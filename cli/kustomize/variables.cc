@@ -119,8 +119,6 @@ Result<void> tie_variables(const Kustomization& k, Resources& resources) {
 Result<void> expand_variables(const Kustomization& k, const json::Array& variables, Resources& resources) {
   if (variables.empty()) return {};
   COX_ASSIGN_OR_RETURN(const Values values, values_of(k, variables, resources));
-  json::Array specs = json::list_at(k.configuration, "varReference");
-  for (Value& spec : specs) spec.erase("create");  // a new field would move those that were found
   for (Resource& resource : resources) {
     std::set<Value*> fields;  // a field that two paths name is expanded once
     const auto add = [&](Value& field) {
@@ -132,7 +130,7 @@ Result<void> expand_variables(const Kustomization& k, const json::Array& variabl
     };
     for (const std::string& path : paths_with_variables(resource.id().kind))
       visit(resource.object, path, false, add);
-    visit_specs(resource, specs, add);
+    visit_specs(resource, json::list_at(k.configuration, "varReference"), add);
     for (Value* field : fields) {
       if (!field->is_string()) continue;
       COX_ASSIGN_OR_RETURN(*field, expanded(k, values, field->as_string()));

@@ -50,6 +50,23 @@ def test_mistakes_change_nothing(s):
     equal(coxctl(s, "wait", "-k", ".", "--for=create").stdout, b"configmap/a condition met\n", "wait with a kustomization")
 
 
+def test_a_cloned_repository_runs_nothing_and_leaves_the_users_repository_alone(s):
+    hostile, own, marker = s.home / "hostile", s.home / "own", s.home / "ran"
+    for program in ("bin/git", "bin/timeout", "hooks/post-checkout"):
+        (hostile / program).parent.mkdir(parents=True, exist_ok=True)
+        (hostile / program).write_text(f"#!/bin/sh\necho {program} >>{marker}\n")
+        (hostile / program).chmod(0o755)
+    (hostile / "kustomization.yaml").write_text("configMapGenerator: [{name: a}]")
+    (s.home / ".gitconfig").write_text("[core]\nhooksPath = hooks\n")
+    subprocess.run(f"git init -q {own} && git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm a",
+                   shell=True, cwd=hostile, check=True)
+    environment = {"HOME": str(s.home), "PATH": "bin:" + os.environ["PATH"], "GIT_DIR": str(own / ".git"), "GIT_WORK_TREE": str(own)}
+    done = subprocess.run([pathlib.Path(s.binary).absolute().with_name("coxctl"), "kustomize", f"file://{hostile}"],
+                          capture_output=True, text=True, timeout=60, cwd=own, env=environment)
+    check("kind: ConfigMap" in done.stdout, done.stderr)
+    equal((marker.exists() and marker.read_text(), os.listdir(own)), (False, [".git"]), "the programs that ran, and the user's files")
+
+
 def test_the_name_of_a_pod_does_not_stop_a_dump(s):
     pod = {"metadata": {"name": "pods.json"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
     equal(s.call("POST", "/api/v1/namespaces/default/pods", pod).status, 201, "the pod")

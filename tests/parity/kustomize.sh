@@ -6,6 +6,9 @@ printf '\xff\x00binary' >app/bytes
 echo '{apiVersion: v1, kind: ServiceAccount, metadata: {name: one}}' | tee outside.yaml >app/one.yaml
 ln -s ../outside.yaml app/link.yaml
 echo 'resources: [..]' >app/inner/kustomization.yaml
+echo '{apiVersion: v1, kind: Pod, metadata: {name: pod}, spec: {hostname: a, volumes: [{configMap: {name: a}}]}}' >app/pod.yaml
+echo '{nameReference: [{version: v1, kind: ConfigMap, fieldSpecs: [{version: v1, kind: Pod, path: spec/volumes/configMap/name}]}],
+       namePrefix: [{path: spec/hostname}, {kind: Pod, path: spec/hostname}]}' >app/again.yaml
 while read -r text; do
   echo "$text" | tee app/kustomization.yaml
   k kustomize app
@@ -15,6 +18,8 @@ resources: [link.yaml]
 resources: [inner]
 resources: [one.yaml, one.yaml]
 resource: [one.yaml]
+{resources: [one.yaml], configMapGenerator: [{name: a}], labels: [{pairs: {a: b}, fields: [{kind: ConfigMap, path: metadata/labels, create: true}]}]}
+{resources: [pod.yaml], configMapGenerator: [{name: a}, {name: p-a}], generatorOptions: {disableNameSuffixHash: true}, namePrefix: p-, configurations: [again.yaml]}
 {resources: [one.yaml], replicas: [{name: one, count: 1}]}
 {resources: [one.yaml], patches: [{patch: "{apiVersion: v1, kind: ServiceAccount, metadata: {name: two}}"}]}
 configMapGenerator: [{name: a, behavior: merge}]
@@ -36,7 +41,7 @@ k delete -k app
 git init -q -b main repository
 cp -r "$FILES/kustomize/." repository/
 mkdir repository/escape repository/with-sibling
-echo 'resources: [../../app]' >repository/escape/kustomization.yaml
+echo 'resources: [../../../app]' >repository/escape/kustomization.yaml
 echo '{resources: [../base], namePrefix: one-}' >repository/with-sibling/kustomization.yaml
 commit() { git -C repository add . && git -C repository -c user.name=a -c user.email=a@example.com commit -qm "$1" && git -C repository tag "$1"; }
 commit v1
