@@ -1,5 +1,5 @@
 // Compiled with -fno-builtin and -fno-tree-loop-distribute-patterns. Otherwise the compiler would replace the
-// loop in memcpy by a call of memcpy.
+// loops in these functions by calls of the same functions.
 #include "tests/cost/counters.h"
 
 #include <malloc.h>
@@ -52,6 +52,8 @@ void* __libc_calloc(std::size_t count, std::size_t size);
 void* __libc_realloc(void* memory, std::size_t size);
 void* __libc_memalign(std::size_t alignment, std::size_t size);
 void __libc_free(void* memory);
+// The checked variant of memmove does not call the replacement.
+void* __memmove_chk(void* to, const void* from, std::size_t size, std::size_t room) noexcept;
 
 void* malloc(std::size_t size) { return took(__libc_malloc(size)); }
 void* calloc(std::size_t items, std::size_t size) { return took(__libc_calloc(items, size)); }
@@ -88,14 +90,7 @@ int strcmp(const char* left, const char* right) {
 
 void* memmove(void* to, const void* from, std::size_t size) {
   count(size);
-  auto* out = static_cast<unsigned char*>(to);
-  const auto* in = static_cast<const unsigned char*>(from);
-  if (out < in) {
-    for (std::size_t i = 0; i < size; ++i) out[i] = in[i];
-  } else {
-    for (std::size_t i = size; i-- > 0;) out[i] = in[i];
-  }
-  return to;
+  return __memmove_chk(to, from, size, size);
 }
 
 void* memcpy(void* to, const void* from, std::size_t size) { return memmove(to, from, size); }
