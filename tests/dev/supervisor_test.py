@@ -255,7 +255,7 @@ def test_nothing_runs_that_cannot_be_recorded(f):
     old = f.new_pid("unknown")
     for kind in ("state", "pid", "started"):
         obstacle = f.dir / f"unknown.{kind}.tmp"
-        obstacle.mkdir()
+        wait_until("the supervisor has renamed its own temporary file", 30, lambda: obstacle.mkdir() is None)
         f.want("unknown", *sleeper(f, "unknown"), stamp=kind)  # a new stamp restarts the daemon
         wait_until("it is tried again", 30, lambda: (f.dir / "supervisor.log").read_text().count("cannot be recorded") >= 2)
         running = [pid for pid in f.children() if f"{f.dir} unknown;" in command_line(pid)]
