@@ -1,5 +1,5 @@
 // Compiled with -fno-builtin and -fno-tree-loop-distribute-patterns. Otherwise the compiler would replace the
-// loops in these functions by calls of the same functions.
+// loops in these functions by calls of the same functions, and __memmove_chk by memmove.
 #include "tests/cost/counters.h"
 
 #include <malloc.h>
