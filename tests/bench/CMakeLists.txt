@@ -18,6 +18,8 @@ foreach(name IN ITEMS failover stuck_watchers big_snapshot compare api_goals ins
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR} --quick)
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 LABELS integration)
 endforeach()
+add_test(NAME goal_check COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/goal_check_test.py)
+set_tests_properties(goal_check PROPERTIES TIMEOUT 60 LABELS integration)
 # These tests compare speeds with their goals, so they need the whole machine.
 foreach(name IN ITEMS api_numbers fairness_goal security_numbers)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${CMAKE_BINARY_DIR})

@@ -9,6 +9,8 @@ MOST_SLOWNESS = 2.5  # a test that adapted to any machine could not fail on an o
 
 def is_near(work, number, goal, speed_allowance):
     allowance = MEMORY_ALLOWANCE if work.endswith((", KiB", ", MiB")) else speed_allowance
+    if "%" in work:  # compares two runs on the same machine
+        allowance = SPEED_ALLOWANCE
     bound = float(goal.split()[-1])
     return number <= bound * allowance if goal.startswith("at most") else number >= bound / allowance
 
@@ -24,7 +26,7 @@ def check_goals(name, measure):
             return
         factor = slowness()
         allowance = SPEED_ALLOWANCE * min(max(factor, 1), MOST_SLOWNESS)
-        print(f"Plain TLS takes {factor:.1f} times as long here as on the reference machine, so speeds may miss by {allowance:.1f}.", flush=True)
+        print(f"Plain TLS takes {factor:.1f} times as long here as on the reference machine, so speeds may miss by a factor of {allowance:.1f}.", flush=True)
         if all(is_near(*result, allowance) for result in results):
             return
     check(False, f"{name} misses a goal by more than a factor of {allowance:.1f} (for memory, {MEMORY_ALLOWANCE})")

@@ -14,7 +14,7 @@ import time
 from processes import check
 
 ROUNDS, ROUND_BYTES = 15, 20 << 20
-REFERENCE_MS = 25  # for one round; docs/benchmarks.md says on which machine
+REFERENCE_MS = 30  # for one round; docs/benchmarks.md says on which machine
 
 
 def send_rounds(listener, pem):
