@@ -20,6 +20,7 @@ POD = {"metadata": {"name": "web-@", "labels": {"app": "web", "instance": "i@"}}
     "name": "web", "image": "example.com/shop/nginx:1.27", "ports": [{"containerPort": 80}], "env": [{"name": "ID", "value": "id-@-x"}],
     "resources": {"requests": {"cpu": "100m", "memory": "64Mi"}}}]}}
 QUESTIONS = {"find, no hit": "find?q=absent", "find, one hit": "find?q=id-77-x", "find, all names": "find?q=web", "find, all images": "find?q=nginx",
+             "find, one label": "find?q=instance%3Di77", "find, all labels": "find?q=app%3Dweb", "find, all fields": "find?q=status.phase%3DRunning",
              "view": "view?kind=pods", "view, text": "view?kind=pods&q=running+node-7", "view, labels": "view?kind=pods&labelSelector=app%3Dweb",
              "view, by age": "view?kind=pods&sort=Age&offset={half}", "view, by name": "view?kind=pods&sort=Name&offset={half}",
              "view, by status": "view?kind=pods&sort=Status&descending", "overview": "overview", "tree": "tree?kind=pod&namespace=default&name=web-1"}

@@ -65,4 +65,14 @@ TEST_CASE("a match names its field") {
   CHECK_FALSE(WordSearch("car").may_be_in(pod, true));
 }
 
+TEST_CASE("a search for KEY=VALUE examines only the first 10,000 candidates of an object") {
+  const auto finds_last = [](int others) {
+    std::string object = "{";
+    for (int i = 0; i < others; ++i) object += "\"" + std::to_string(i) + R"(-app":"cart",)";
+    return !WordSearch("app=cart").matches_in(object + R"("app":"cart"})").empty();
+  };
+  CHECK(finds_last(9'999));
+  CHECK_FALSE(finds_last(10'000));
+}
+
 }  // namespace coxswain::registry::insight
