@@ -12,7 +12,6 @@ namespace {
 // Bases can multiply their objects, and so can patches and replacements their values.
 constexpr std::size_t kMaxDepth = 50;
 constexpr std::size_t kMaxFiles = 50'000;
-constexpr std::size_t kMaxBytes = 512 << 20;  // of memory
 constexpr std::size_t kMaxClones = 100;
 constexpr std::size_t kMaxConfigured = 2'000;  // entries in one list of `configurations`
 
@@ -170,7 +169,7 @@ class Builder {
   }
 
   Result<void> pay(std::size_t bytes) {
-    if ((bytes_ += bytes) <= kMaxBytes && files_read_ <= kMaxFiles) return {};
+    if ((bytes_ += bytes) <= files_.max_bytes && files_read_ <= kMaxFiles) return {};
     return make_error(ErrorCode::kResourceExhausted, "the kustomization is too large: divide it");
   }
 
@@ -219,8 +218,11 @@ class Builder {
     if (added.ok() || path.ends_with(".yaml") || path.ends_with(".yml") || path.ends_with(".json") ||
         !parse_remote_folder(url).ok())
       return added;
-    COX_RETURN_IF_ERROR(add_remote_folder(url, false, bundle));
-    return {};
+    const Result<Value> fields = add_remote_folder(url, false, bundle);
+    if (fields.ok()) return {};
+    if (fields.error().code != ErrorCode::kUnavailable) return fields.error();
+    return make_error(ErrorCode::kUnavailable,
+                      fields.error().message + ". It is no file of objects either: " + added.error().message);
   }
 
   Result<void> add_entry(const std::string& folder, const std::string& path, bool as_component,

@@ -34,8 +34,9 @@ Result<Place> find_on_disk(const std::string& path) {
 constexpr char kCloneScript[] = R"sh(set -e
 unset GIT_DIR GIT_COMMON_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES
 exec </dev/null >&2
-PATH=$(printf '%s' "$PATH" | tr : '\n' | grep ^/ | paste -s -d : -)
-: "${PATH:=/usr/bin:/bin}"
+absolute() { printf '%s' "$1" | tr : '\n' | grep ^/ | paste -s -d : -; }
+PATH=$(absolute "$PATH:/usr/bin:/bin")
+LD_LIBRARY_PATH=$(absolute "${LD_LIBRARY_PATH:-}")
 cd "$1"
 seconds=$4
 run() { timeout --foreground "$seconds" git -c core.hooksPath=/dev/null -c core.fsmonitor=false "$@"; }
@@ -43,7 +44,7 @@ run init --quiet
 run remote add origin "$2"
 run fetch --quiet --depth=1 origin "$3"
 run checkout --quiet FETCH_HEAD
-[ "$5" = no ] || run submodule --quiet update --init --recursive)sh";
+[ "$5" = no ] || [ ! -e .gitmodules ] || run submodule --quiet update --init --recursive)sh";
 
 Result<void> clone_into(const std::string& folder, const Repository& repository) {
   constexpr int kTimedOut = 124, kNotInstalled = 127;
@@ -55,10 +56,11 @@ Result<void> clone_into(const std::string& folder, const Repository& repository)
   if (code == 0) return {};
   return make_error(ErrorCode::kUnavailable,
                     code == kNotInstalled ? "coxctl needs git to download a repository: install git"
-                    : code == kTimedOut   ? "git has not finished within " + seconds +
-                                              " s: add timeout=300 to the query of the URL"
-                                        : "git could not download " + repository.ref +
-                                              ": check the URL, the ref and your credentials for git");
+                    : code == kTimedOut
+                        ? "git has not finished within " + seconds +
+                              " s: raise timeout=SECONDS in the query of the URL that you gave"
+                        : "git could not download " + repository.ref +
+                              ": check the URL, the ref and your credentials for git");
 }
 
 }  // namespace

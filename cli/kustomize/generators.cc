@@ -1,4 +1,6 @@
 // configMapGenerator and secretGenerator.
+#include <ranges>
+
 #include "cli/json_text.h"
 #include "cli/kustomize/steps.h"
 #include "libs/common/base/strings.h"
@@ -9,15 +11,18 @@ namespace {
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 
-void add_variables(std::string_view text, Pairs& pairs) {
+Result<void> add_variables(const Kustomization& k, std::string_view text, Pairs& pairs) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  for (std::string& line : split(text, '\n')) {
-    if (line.ends_with('\r')) line.pop_back();
-    line.erase(0, line.find_first_not_of(" \t\v\f\r"));
+  for (const auto part : std::views::split(text, '\n')) {
+    std::string_view line(part);
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    line.remove_prefix(std::min(line.find_first_not_of(" \t\v\f\r"), line.size()));
     if (line.empty() || line[0] == '#') continue;
+    COX_RETURN_IF_ERROR(k.pay_for(Value::object({{line, nullptr}})));
     const std::size_t equals = line.find('=');
-    pairs.emplace_back(line.substr(0, equals), equals == std::string::npos ? "" : line.substr(equals + 1));
+    pairs.emplace_back(line.substr(0, equals), equals == line.npos ? "" : line.substr(equals + 1));
   }
+  return {};
 }
 
 Result<Pairs> pairs_of(const Kustomization& k, const Value& generator) {
@@ -26,7 +31,7 @@ Result<Pairs> pairs_of(const Kustomization& k, const Value& generator) {
   if (!generator.get_string("env").empty()) environments.push_back(generator.get_string("env"));
   for (const Value& path : environments) {
     COX_ASSIGN_OR_RETURN(const std::string text, k.read(path.as_string()));
-    add_variables(text, pairs);
+    COX_RETURN_IF_ERROR(add_variables(k, text, pairs));
   }
   for (const Value& literal : json::list_at(generator, "literals")) {
     const std::size_t equals = literal.as_string().find('=');

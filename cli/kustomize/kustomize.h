@@ -26,6 +26,7 @@ struct Files {
   // A kustomization may read only files in or below its folder. Otherwise one from a stranger could send the
   // user's keys to a cluster. Kustomizations in a cloned repository are always restricted.
   bool restricted = true;
+  std::size_t max_bytes = 512 << 20;  // of all texts and values that are read or copied
 };
 
 Files files_on_disk();

@@ -27,6 +27,9 @@ std::string error_of(const std::string& kustomization, bool restricted = true) {
        "{kind: A, metadata: {name: a}, a: &a " + std::string(10'000, 'a') + ", b: [*a, *a, *a, *a]}"},
       {"/app/role.yaml",
        "{kind: Role, metadata: {name: a}, rules: [{resourceNames: [" + repeated("one, ", 10'000) + "one]}]}"},
+      {"/app/patch.yaml",
+       "{apiVersion: v1, kind: ConfigMap, metadata: {name: one}, a: [" + repeated("0,", 10'000) + "0]}"},
+      {"/app/many.env", repeated("a\n", 100'000)},
       {"/clone/.git/config", "url = https://jane:secret@example.com"},
       {"/clone/git/kustomization.yaml", "secretGenerator: [{name: a, files: [config]}]"},
       {"/clone/patch/kustomization.yaml", "resources: [patch.yaml]"},
@@ -47,7 +50,8 @@ std::string error_of(const std::string& kustomization, bool restricted = true) {
         return make_error(ErrorCode::kUnavailable, "the server answered 404");
       },
       .clone = [](const cli::kustomize::Repository&) -> Result<std::string> { return std::string("/clone"); },
-      .restricted = restricted};
+      .restricted = restricted,
+      .max_bytes = 4 << 20};
   const auto objects = cli::kustomize::build("/app", files);
   return objects.ok() ? "" : objects.error().message;
 }
@@ -128,6 +132,7 @@ TEST_CASE("a URL names a repository, a folder and a ref") {
       // git would run a command for these.
       {"https://example.com/a/b?ref=--upload-pack=touch+x", "refused"},
       {"--upload-pack=a@b:c/d", "refused"},
+      {"https://example.com/a/b?ref=main%00x", "refused"},
       {"ext::sh -c a/b://c/d", "refused"},
       {"https://example.com/a", "refused"},
       {"", "refused"},
@@ -144,15 +149,21 @@ TEST_CASE("a URL names a repository, a folder and a ref") {
   CHECK(!folder->repository.with_submodules);
 }
 
-TEST_CASE("aliases and long names cannot fill the memory") {
-  CHECK_THAT(error_of("resources: [" + repeated("aliases.yaml, ", 11'000) + "one.yaml]"),
+TEST_CASE("small inputs cannot fill the memory") {
+  CHECK_THAT(error_of("resources: [one.yaml]\npatches: [" + repeated("{path: patch.yaml}, ", 20) + "]"),
              Catch::Contains("too large"));
-  CHECK_THAT(error_of("resources: [one.yaml, role.yaml]\nnamePrefix: " + std::string(100'000, 'a')),
+  CHECK_THAT(error_of("configMapGenerator: [{name: a, envs: [many.env]}]"), Catch::Contains("too large"));
+  CHECK_THAT(error_of("resources: [one.yaml]\nnamePrefix: " + std::string(1'000, 'a')),
+             Catch::Contains("shorten"));
+  CHECK_THAT(error_of("resources: [" + repeated("aliases.yaml, ", 200) + "one.yaml]"),
+             Catch::Contains("too large"));
+  CHECK_THAT(error_of("resources: [one.yaml, role.yaml]\nnamePrefix: " + std::string(900, 'a')),
              Catch::Contains("too large"));
 }
 
 TEST_CASE("replacements cannot double a value without end") {
-  std::string text = "resources: [one.yaml]\nreplacements:\n";
+  std::string text = "resources: [one.yaml]\nreplacements:\n- {sourceValue: " + std::string(100, 'a') +
+                     ", targets: [{select: {}, fieldPaths: [data.a]}]}\n";
   for (int i = 0; i < 60; ++i)
     text +=
         "- {source: {fieldPath: data.a}, targets: [{select: {}, fieldPaths: [data.a], options: {delimiter: "

@@ -123,12 +123,14 @@ void remove_deleted(Resources& resources) {
   std::erase_if(resources, [](const Resource& resource) { return resource.object.is_null(); });
 }
 
-Result<void> apply_to_named(const std::vector<Value>& patches, const Value& entry, Resources& resources) {
+Result<void> apply_to_named(const Kustomization& k, const std::vector<Value>& patches, const Value& entry,
+                            Resources& resources) {
   for (const Value& patch : patches) {
     COX_ASSIGN_OR_RETURN(Resource* const resource, find_resource(resources, Id::of(patch)));
     if (resource == nullptr)
       return wrong("no object matches the patch for " + Id::of(patch).text() +
                    ": check its name and namespace, or give it a `target`");
+    COX_RETURN_IF_ERROR(k.pay_for(patch));
     COX_RETURN_IF_ERROR(merge_into(*resource, patch, entry));
     remove_deleted(resources);
   }
@@ -149,7 +151,7 @@ Result<void> apply_entry(const Kustomization& k, const Value& entry, bool only_j
   }
   const Value* selector = json::object_at(entry, "target");
   if (selector == nullptr && operations.is_array()) return wrong("a JSON patch needs a `target`");
-  if (selector == nullptr) return apply_to_named(patches, entry, resources);
+  if (selector == nullptr) return apply_to_named(k, patches, entry, resources);
   if (!operations.is_array() && patches.size() != 1)
     return wrong("an entry with a `target` must have exactly one patch");
   COX_ASSIGN_OR_RETURN(const Target target, Target::parse(*selector));

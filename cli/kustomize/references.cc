@@ -83,7 +83,7 @@ bool is_in_reach(const Resource& candidate, const Resource& holder, const Value&
 }
 
 // The state of the search through one object.
-struct Holder {
+struct RenameSearch {
   const Kustomization& k;
   const ByFormerName& renamed;
   const Resource& resource;
@@ -91,7 +91,7 @@ struct Holder {
 };
 
 // `target` has the kind of the object that is named, and may have its group and version.
-Result<void> follow(Holder& search, const Value& target, Value& field) {
+Result<void> follow(RenameSearch& search, const Value& target, Value& field) {
   const Resource& holder = search.resource;
   const std::string kind = target.get_string("kind");
   if (field.is_array())
@@ -148,7 +148,7 @@ Result<void> follow_renames(const Kustomization& k, Resources& resources) {
   Result<void> result;
   for (Resource& holder : resources) {
     const std::string kind = holder.id().kind;
-    Holder search{k, renamed, holder};
+    RenameSearch search{k, renamed, holder};
     for (const Reference& reference : kReferences) {
       if (!is_one_of(kind, reference.holders)) continue;
       for (std::string path : split(reference.paths, ' ')) {

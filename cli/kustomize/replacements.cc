@@ -12,6 +12,7 @@ namespace {
 // `annotations.example\.com/a`.
 Result<std::vector<std::string>> parts_of(std::string path) {
   if (path.empty()) path = "metadata.name";
+  if (path.size() > 1'000) return wrong("a field path has more than 1,000 characters: shorten it");
   std::vector<std::string> parts(1);
   for (std::size_t i = path.starts_with('.') ? 1 : 0; i < path.size(); ++i) {
     std::string& part = parts.back();
@@ -33,6 +34,7 @@ struct Search {
   bool create = false;
   bool by_pattern = false;  // in targets, the value of [key=value] is a regular expression
   std::vector<Value*> found;
+  const Kustomization* payer = nullptr;  // needed with `create`
 };
 
 // The elements of a list that one part of a path names.
@@ -65,6 +67,7 @@ Result<void> find_fields(Value& value, std::span<const std::string> parts, Searc
     return {};
   }
   const std::string& part = parts[0];
+  if (search.create) COX_RETURN_IF_ERROR(search.payer->pay_for(Value::object({{part, nullptr}})));
   if (value.is_null() && search.create)
     value = part.starts_with('[') || parse_uint64(part) ? Value::array() : Value::object();
   std::vector<Value*> next;
@@ -86,8 +89,11 @@ struct Cut {
     if (!is_scalar(value)) return wrong("a delimiter works only with a text or a number");
     const std::string text = value.is_null() ? "" : scalar_text(value);
     std::vector<std::string> out;
-    for (std::size_t start = 0; start <= text.size(); start += out.back().size() + delimiter.size())
+    for (std::size_t start = 0; start <= text.size(); start += out.back().size() + delimiter.size()) {
+      if (out.size() == 100'000)
+        return wrong("the delimiter cuts a text into more than 100,000 parts: use another one");
       out.push_back(text.substr(start, text.find(delimiter, start) - start));
+    }
     return out;
   }
   std::string delimiter;
@@ -152,7 +158,8 @@ Result<void> copy_into(const Kustomization& k, Resource& resource, const Value& 
   for (const Value& path : paths) {
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> parts, parts_of(path.as_string()));
     const Value* options = target.find("options");
-    Search search{.create = options != nullptr && options->get_bool("create"), .by_pattern = true};
+    Search search{
+        .create = options != nullptr && options->get_bool("create"), .by_pattern = true, .payer = &k};
     COX_RETURN_IF_ERROR(find_fields(resource.object, parts, search));
     if (search.found.empty())
       return wrong(resource.id().text() + " has no field " + path.as_string() +

@@ -94,6 +94,9 @@ Result<RemoteFolder> parse_remote_folder(std::string_view text) {
   const std::size_t end = host.empty() ? 0 : end_of_repository(text, host == "file://");
   if (end == 0) return wrong("write the URL of a Git repository as https://HOST/OWNER/NAME//FOLDER?ref=TAG");
   folder.repository.url = host + std::string(text.substr(0, end));
+  if (std::ranges::any_of(folder.repository.url + folder.repository.ref,
+                          [](unsigned char c) { return c < ' '; }))
+    return wrong("the URL has a control character: remove it");
   folder.path = text.substr(std::min(text.find_first_not_of('/', end), text.size()));
   return folder;
 }

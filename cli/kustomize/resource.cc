@@ -58,6 +58,9 @@ void Resource::rename(const std::string& name) {
 }
 
 Result<void> check_object(const Value& object) {
+  // Each renaming keeps a copy of the old ID.
+  if (const Id id = Id::of(object); id.text().size() > 1'000)
+    return wrong("the kind, name and namespace of an object have more than 1,000 characters: shorten them");
   if (!object.get_string("kind").empty() && !object.get_string_path({"metadata", "name"}).empty()) return {};
   // The object is not shown, because it may be a Secret.
   return wrong("an object has no kind or no metadata.name: add both");

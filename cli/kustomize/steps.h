@@ -11,7 +11,8 @@ struct Kustomization {
   // bases.
   Value configuration;
   std::function<Result<std::string>(const std::string& path)> read;
-  // Must be called before a step copies a value into an object. It fails when the result has grown too much.
+  // Must be called for each value that a step copies into an object. It fails when the result has grown too
+  // much.
   std::function<Result<void>(const Value& copied)> pay_for;
 };
 

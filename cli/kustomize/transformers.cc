@@ -53,12 +53,13 @@ Result<void> change_fields(const Kustomization& k, Resource& resource, const jso
   Result<void> result;
   for (const Value& spec : specs) {
     const std::string path = spec.get_string("path");
-    if (!names_kind(spec, id) || !followed.insert(path).second) continue;
+    if (!names_kind(spec, id) || followed.contains(path)) continue;
     const auto may_create = [&](const std::string& name) {
       return spec.get_bool("create") && result.ok() &&
              (result = k.pay_for(Value::object({{name, nullptr}}))).ok();
     };
     visit_creating(resource.object, path, may_create, [&](Value& field) {
+      followed.insert(path);
       if (result.ok()) result = change(field, path);
     });
   }

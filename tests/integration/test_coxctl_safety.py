@@ -52,15 +52,17 @@ def test_mistakes_change_nothing(s):
 
 def test_a_cloned_repository_runs_nothing_and_leaves_the_users_repository_alone(s):
     hostile, own, marker = s.home / "hostile", s.home / "own", s.home / "ran"
-    for program in ("bin/git", "bin/timeout", "hooks/post-checkout"):
+    for program in ("bin/git", "bin/timeout", "hooks/post-checkout", "libc.so.6"):
         (hostile / program).parent.mkdir(parents=True, exist_ok=True)
         (hostile / program).write_text(f"#!/bin/sh\necho {program} >>{marker}\n")
         (hostile / program).chmod(0o755)
     (hostile / "kustomization.yaml").write_text("configMapGenerator: [{name: a}]")
+    (hostile / ".gitmodules").touch()
     (s.home / ".gitconfig").write_text("[core]\nhooksPath = hooks\n")
     subprocess.run(f"git init -q {own} && git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm a",
                    shell=True, cwd=hostile, check=True)
-    environment = {"HOME": str(s.home), "PATH": "bin:" + os.environ["PATH"], "GIT_DIR": str(own / ".git"), "GIT_WORK_TREE": str(own)}
+    environment = {"HOME": str(s.home), "PATH": "bin:" + os.environ["PATH"], "LD_LIBRARY_PATH": "/usr/lib:",
+                   "GIT_DIR": str(own / ".git"), "GIT_WORK_TREE": str(own)}
     done = subprocess.run([pathlib.Path(s.binary).absolute().with_name("coxctl"), "kustomize", f"file://{hostile}"],
                           capture_output=True, text=True, timeout=60, cwd=own, env=environment)
     check("kind: ConfigMap" in done.stdout, done.stderr)
