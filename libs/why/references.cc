@@ -5,6 +5,24 @@
 namespace coxswain::why {
 namespace {
 
+// Changes the key in each reference to the ConfigMap or Secret, at any depth of a pod's spec.
+void correct_key(Value& value, const Value& object, const std::string& wrong, const std::string& meant) {
+  if (value.is_array())
+    for (Value& item : value.as_array()) correct_key(item, object, wrong, meant);
+  if (!value.is_object()) return;
+  const std::string field = text(object, "kind") == "Secret" ? "secret" : "configMap";
+  for (auto& [name, source] : value.as_object()) {
+    if (name != field && name != field + "KeyRef") {
+      correct_key(source, object, wrong, meant);
+    } else if (source.get_string("name", text(source, "secretName")) == text(object, "metadata.name")) {
+      if (text(source, "key") == wrong) source.set("key", meant);
+      if (items(source, "items").empty()) continue;
+      for (Value& item : source["items"].as_array())
+        if (text(item, "key") == wrong) item.set("key", meant);
+    }
+  }
+}
+
 class References {
  public:
   References(Inquiry& q, const Value& pod) : q_(q), pod_(pod) {}
@@ -48,8 +66,19 @@ class References {
         q_.add(Level::kCause, "MissingKey", pod_, "The " + title_of(object) + " has no key " + key + ".");
     finding.because(user + " needs it.").because(keys.empty() ? "" : "Its keys are " + listed(keys) + ".");
     if (const std::string meant = similar_among(key, keys); !meant.empty())
-      advise_change(finding, q_.workload_of(pod_), "If you meant the key " + meant + ", correct it.");
+      advise_change(finding, q_.workload_of(pod_), "If you meant the key " + meant + ", correct it.",
+                    correction(object, key, meant));
     finding.step("Add the key. The pod then starts by itself.", command_on(object, "edit"));
+  }
+
+  // Each command needs a copy of the template, so only the first few findings get one.
+  std::string correction(const Value& object, const std::string& wrong, const std::string& meant) {
+    const Value& workload = q_.workload_of(pod_);
+    const std::string_view path = template_path(workload);
+    if (path.empty() || reported.size() > 3) return "";
+    Value spec = at(workload, path);
+    correct_key(spec, object, wrong, meant);
+    return patch_command(workload, path, spec);
   }
 
   Inquiry& q_;
