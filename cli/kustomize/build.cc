@@ -221,8 +221,9 @@ class Builder {
     const Result<Value> fields = add_remote_folder(url, false, bundle);
     if (fields.ok()) return {};
     if (fields.error().code != ErrorCode::kUnavailable) return fields.error();
-    return make_error(ErrorCode::kUnavailable,
-                      fields.error().message + ". It is no file of objects either: " + added.error().message);
+    return make_error(
+        ErrorCode::kUnavailable,
+        fields.error().message + ". Reading it as a file failed, too: " + added.error().message);
   }
 
   Result<void> add_entry(const std::string& folder, const std::string& path, bool as_component,
