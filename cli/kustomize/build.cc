@@ -5,6 +5,7 @@
 #include "cli/kustomize/kustomize.h"
 #include "cli/kustomize/steps.h"
 #include "libs/api/yaml/yaml.h"
+#include "libs/common/json/memory_use.h"
 
 namespace coxswain::cli::kustomize {
 namespace {
@@ -27,16 +28,6 @@ constexpr Result<void> (*kTransformers[])(const Kustomization&, Resources&) = {a
 
 bool is_in(const std::string& path, const std::string& folder) {
   return folder == "/" || (path + "/").starts_with(folder + "/");
-}
-
-// An estimate. Aliases of YAML and short values make it much more than the size of the text.
-std::size_t memory_of(const Value& value) {
-  std::size_t bytes = sizeof(Value) + (value.is_string() ? value.as_string().size() : 0);
-  if (value.is_array())
-    for (const Value& item : value.as_array()) bytes += memory_of(item);
-  if (value.is_object())
-    for (const auto& [key, member] : value.as_object()) bytes += sizeof(key) + key.size() + memory_of(member);
-  return bytes;
 }
 
 Result<void> check_objects(const Resources& resources) {
@@ -174,7 +165,7 @@ class Builder {
   }
 
   std::function<Result<void>(const Value&)> payer() {
-    return [this](const Value& copied) { return pay(memory_of(copied)); };
+    return [this](const Value& copied) { return pay(json::memory_of(copied)); };
   }
 
   Result<std::string> read_local(const std::string& folder, const std::string& path) const {
@@ -204,7 +195,7 @@ class Builder {
     auto objects = parse_objects(text);
     if (!objects.ok()) return wrong(without_password(source) + ": " + objects.error().message);
     for (Value& object : *objects) {
-      COX_RETURN_IF_ERROR(pay(memory_of(object)));
+      COX_RETURN_IF_ERROR(pay(json::memory_of(object)));
       resources.push_back({.object = std::move(object)});
     }
     return {};

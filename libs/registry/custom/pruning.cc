@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/common/json/memory_use.h"
 #include "libs/registry/documents/document_path.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/zero_structs.h"
@@ -88,18 +89,6 @@ void prune_at(const SchemaNode& node, json::Value& value, bool is_object, bool k
   });
 }
 
-std::size_t memory_of(const json::Value& value) {
-  std::size_t bytes = sizeof(json::Member);
-  if (value.is_string()) return bytes + value.as_string().size();
-  if (value.is_array()) {
-    for (const json::Value& item : value.as_array()) bytes += memory_of(item);
-  } else if (value.is_object()) {
-    for (const json::Member& member : value.as_object())
-      bytes += member.first.size() + memory_of(member.second);
-  }
-  return bytes;
-}
-
 bool takes_default(const SchemaNode& node, const json::Value& value) {
   return value.is_null() && !node.nullable && node.default_value() != nullptr;
 }
@@ -110,7 +99,7 @@ struct Room {
 
   bool full() const { return used > most; }
   bool take(const SchemaNode& node, std::string_view name = {}) {
-    if (!full()) used += name.size() + memory_of(*node.default_value());
+    if (!full()) used += name.size() + json::memory_of(*node.default_value());
     return !full();
   }
 };
