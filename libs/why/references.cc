@@ -1,5 +1,6 @@
 // The ConfigMaps and Secrets that a pod needs to start. The kubelet names only the first one that is missing.
 #include "libs/common/base/strings.h"
+#include "libs/common/json/memory_use.h"
 #include "libs/why/rules.h"
 
 namespace coxswain::why {
@@ -75,7 +76,7 @@ class References {
   std::string correction(const Value& object, const std::string& wrong, const std::string& meant) {
     const Value& workload = q_.workload_of(pod_);
     const std::string_view path = template_path(workload);
-    if (path.empty() || reported.size() > 3) return "";
+    if (path.empty() || reported.size() > 3 || !q_.spend(json::memory_of(at(workload, path)))) return "";
     Value spec = at(workload, path);
     correct_key(spec, object, wrong, meant);
     return patch_command(workload, path, spec);
