@@ -32,7 +32,7 @@ std::string make_change_cause(const std::string& command, const std::vector<std:
       word = kHidden;
     else if (is_secret_flag && equals != word.npos)
       word.replace(equals + 1, word.npos, kHidden);
-    else if (word == "--what-if")
+    else if (word == "--what-if" || word == "--what_if")
       continue;  // it must show what the command without it would write
     hide_in_url(word);
     line += " " + word;

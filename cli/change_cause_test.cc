@@ -16,6 +16,7 @@ TEST_CASE("a recorded command has no credentials") {
       {"label -shttps://u:p@h a b=x", "label -shttps://CLASSIFIED@h a b=x"},
       {"apply -f http://h/a?token=t", "apply -f http://h/a?CLASSIFIED"},
       {"apply --what-if --record", "apply --record"},
+      {"apply --what_if --record", "apply --record"},
   }));
   CHECK(make_change_cause("", split(typed, ' ')) == std::string("coxctl ") + wanted);
 }
