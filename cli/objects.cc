@@ -122,17 +122,19 @@ Result<std::vector<Manifest>> read_manifests(const std::vector<std::string>& fil
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> expanded, expand(path, recursive));
     for (const std::string& file : expanded) {
       COX_ASSIGN_OR_RETURN(const std::string text, read_input(file));
+      const std::string shown = without_password(file);
       std::vector<std::string> duplicates;
       yaml::ParseOptions parsing;
       parsing.duplicate_keys = &duplicates;
       auto documents = yaml::parse_manifests(text, parsing);
-      if (!documents.ok()) return make_error(documents.error().code, file + ": " + documents.error().message);
+      if (!documents.ok())
+        return make_error(documents.error().code, shown + ": " + documents.error().message);
       for (const std::string& field : duplicates)
-        complain("Warning: " + file + ": " + field + " is written twice: only the last value is used\n");
+        complain("Warning: " + shown + ": " + field + " is written twice: only the last value is used\n");
       std::vector<json::Value> objects;
       for (json::Value& document : *documents) add_object(std::move(document), objects);
       for (json::Value& object : objects)
-        manifests.push_back({std::move(object), file == "-" ? "STDIN" : file});
+        manifests.push_back({std::move(object), file == "-" ? "STDIN" : shown});
     }
   }
   return manifests;

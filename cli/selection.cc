@@ -1,6 +1,7 @@
 #include "cli/selection.h"
 
 #include "cli/colour.h"
+#include "cli/download.h"
 #include "cli/errors.h"
 #include "cli/kustomize/kustomize.h"
 #include "cli/suggest.h"
@@ -60,13 +61,15 @@ Result<std::vector<Manifest>> read_kustomization(const Selection& selection) {
   COX_ASSIGN_OR_RETURN(std::vector<json::Value> objects,
                        kustomize::build(selection.kustomization, kustomize::files_on_disk()));
   std::vector<Manifest> manifests;
-  for (json::Value& object : objects) manifests.push_back({std::move(object), selection.kustomization});
+  for (json::Value& object : objects)
+    manifests.push_back({std::move(object), without_password(selection.kustomization)});
   return manifests;
 }
 
 Result<void> add_from_files(Selected& selected, const GlobalOptions& global, const Selection& selection) {
   COX_ASSIGN_OR_RETURN(std::vector<Manifest> manifests, read_selected_files(selection));
-  selected.is_single = manifests.size() == 1 && selection.files == std::vector{manifests[0].source};
+  selected.is_single = manifests.size() == 1 && selection.files.size() == 1 &&
+                       without_password(selection.files[0]) == manifests[0].source;
   for (auto& [object, source] : manifests) {
     auto reference = selection.local ? local_reference(selected, object) : reference_to(selected, object);
     if (reference.ok() && global.all_namespaces && reference->kind->namespaced &&

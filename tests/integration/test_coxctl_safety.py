@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Mistakes in command lines and files, and hostile pods: coxctl must not change more than kubectl would."""
 import contextlib
+import functools
 import hashlib
 import http.server
 import io
@@ -67,6 +68,17 @@ def test_a_cloned_repository_runs_nothing_and_leaves_the_users_repository_alone(
                           capture_output=True, text=True, timeout=60, cwd=own, env=environment)
     check("kind: ConfigMap" in done.stdout, done.stderr)
     equal((marker.exists() and marker.read_text(), os.listdir(own)), (False, [".git"]), "the programs that ran, and the user's files")
+
+
+def test_errors_about_a_download_have_no_password(s):
+    (s.home / "broken.yaml").write_text("a: [")
+    (s.home / "refused.yaml").write_text(MAP % "namespace: absent")
+    with http.server.HTTPServer(("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=s.home)) as web:
+        threading.Thread(target=web.serve_forever, daemon=True).start()
+        errors = {name: coxctl(s, "create", "-f", f"http://jane:secret@127.0.0.1:{web.server_port}/{name}?token=secret").stderr.decode()
+                  for name in ("broken.yaml", "refused.yaml")}
+        web.shutdown()
+    check(all(name in error and "secret" not in error for name, error in errors.items()), f"the errors are {errors}")
 
 
 def test_the_name_of_a_pod_does_not_stop_a_dump(s):
