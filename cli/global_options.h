@@ -20,7 +20,7 @@ struct GlobalOptions {
   std::string as, as_uid;
   std::vector<std::string> as_groups, as_extras;
 
-  std::string kuberc, confirm_context, request_timeout, cache_dir;
+  std::string kuberc, confirm_context, request_timeout, cache_dir, log_flush_frequency, vmodule;
   std::int64_t verbosity = 0;
   bool warnings_as_errors = false, match_server_version = false, disable_compression = false;
 

@@ -123,6 +123,18 @@ Result<void> Output::print_document(const json::Value& document) {
   return {};
 }
 
+Result<std::string> Output::text_of_list(json::Value list) const {
+  if (render_) return render_(list);
+  if (!columns_.empty()) return bad_format("this command prints no columns: choose another output format");
+  std::string names;
+  for (json::Value& object : list["items"].as_array()) {
+    names += object_label(object) + "\n";
+    if (json::Value* metadata = object.find("metadata"); metadata != nullptr && !options_.show_managed_fields)
+      metadata->erase("managedFields");
+  }
+  return format_ == "name" ? names : format_object(list, format_);
+}
+
 Result<void> Output::print_columns(const std::vector<json::Value>& objects) {
   const bool with_header = !std::exchange(has_printed_, true) && !options_.no_headers;
   COX_ASSIGN_OR_RETURN(const auto rows, custom_column_rows(columns_, objects, with_header));

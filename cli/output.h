@@ -44,6 +44,8 @@ class Output {
   Result<void> print_event(const std::string& type, json::Value object);
   // Prints the objects as one document of `kind: List`; names and columns have a line for each object.
   Result<void> print_list(std::vector<json::Value> objects);
+  // Returns the text that a list of objects has in a file. Fails for the formats with columns.
+  Result<std::string> text_of_list(json::Value list) const;
 
  private:
   // Turns a document into text. Each format with a template has a function that makes one (output.cc).

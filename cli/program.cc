@@ -72,6 +72,9 @@ void add_rare(flags::Syntax& syntax, GlobalOptions& g) {
       {"-v,--v", &g.verbosity,
        "6 prints each request, 7 also its headers, 8 to 10 also bodies. Credentials and Secrets stay hidden"},
       {"--cache-dir", &g.cache_dir, "Accepted for scripts of kubectl; coxctl writes no cache"},
+      {"--log-flush-frequency", &g.log_flush_frequency,
+       "Accepted for scripts of kubectl; coxctl buffers no log"},
+      {"--vmodule", &g.vmodule, "Accepted for scripts of kubectl; only -v chooses what coxctl logs"},
       {"--disable-compression", &g.disable_compression,
        "Accepted for scripts of kubectl; coxctl asks for no compression"}};
   syntax.flags.insert(syntax.flags.end(), std::begin(rare), std::end(rare));

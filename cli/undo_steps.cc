@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "cli/errors.h"
 #include "cli/json_text.h"
@@ -27,9 +28,13 @@ std::string label_in_plan(const json::Value& part) {
 
 void print_undo_plan(const json::Value& plan, bool is_proposal) {
   const auto line = [](const std::string& text) { say(printable_line(text) + "\n"); };
-  const bool undeletes = plan.get_string("action") == "undelete";
+  const std::string action = plan.get_string("action");
+  const bool undeletes = action == "undelete";
   for (const json::Value& change : json::list_at(plan, "changes"))
-    line(label_in_plan(plan) + (undeletes ? " was deleted by " : " was changed by ") +
+    line(label_in_plan(plan) +
+         (undeletes            ? " was deleted by "
+          : action == "delete" ? " was created by "
+                               : " was changed by ") +
          user_of_change(change) + " at " + time_of_change(change) + " (revision " +
          std::to_string(change.get_int("revision")) + ").");
   if (!json::list_at(plan, "steps").empty()) line(is_proposal ? "To take that back:" : "Taking that back:");
@@ -44,6 +49,8 @@ void print_undo_plan(const json::Value& plan, bool is_proposal) {
            step.get_string("writer", "an unknown user"));
     else if (undeletes)
       line("  link   " + label_in_plan(step));
+    else if (action == "delete")
+      line("  delete " + label_in_plan(step));
   }
   if (const std::int64_t left = plan.get_int("leftToControllers"); left > 0)
     line("Objects that their controllers create again: " + std::to_string(left));
@@ -56,22 +63,28 @@ void print_undo_plan(const json::Value& plan, bool is_proposal) {
   print_insight_notes(plan, "If you carry it out, run the command again for the rest.");
 }
 
+void add_revisions(InsightQuery& query, std::int64_t first, std::int64_t last) {
+  query.emplace_back("revision", std::to_string(last));
+  if (first != last) query.emplace_back("at", std::to_string(first - 1));
+}
+
+InsightQuery query_of_reference(const json::Value& object) {
+  return {{"kind", object.get_string("resource")},
+          {"namespace", object.get_string("namespace")},
+          {"name", object.get_string("name")}};
+}
+
 // Asks for the same plan again: with the values of Secrets, and for the present version of the object.
 api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Value& shown) {
-  const json::Value& object = member_or_null(shown, "object");
   const json::Array& changes = json::list_at(shown, "changes");
   const bool undeletes = shown.get_string("action") == "undelete";
-  const std::string resource = object.get_string("resource");
-  InsightQuery query = {
-      {"kind", resource}, {"namespace", object.get_string("namespace")}, {"name", object.get_string("name")}};
+  InsightQuery query = query_of_reference(member_or_null(shown, "object"));
   if (std::ranges::any_of(json::list_at(shown, "steps"),
                           [](const json::Value& step) { return step.get_bool("withheld"); }))
     query.emplace_back("secretValues", "true");
   if (shown.get_bool("intoRecreated")) query.emplace_back("intoRecreated", "true");
-  if (const std::int64_t oldest = changes.empty() ? 0 : changes.back().get_int("revision");
-      !undeletes && oldest > 0)
-    query.emplace_back(changes.size() == 1 ? "revision" : "at",
-                       std::to_string(changes.size() == 1 ? oldest : oldest - 1));
+  if (!undeletes && !changes.empty())
+    add_revisions(query, changes.back().get_int("revision"), changes.front().get_int("revision"));
   COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, undeletes ? "undelete" : "undo", query));
   const auto summary = [](const json::Value& one) {
     json::Value parts = json::Value::array({member_or_null(one, "fields"), member_or_null(one, "conflicts")});
@@ -177,7 +190,8 @@ class StepSender {
       }
       *owners = std::move(kept);
     }
-    return session_.api->raw(step.get_string("method") == "POST" ? "POST" : "PATCH",
+    const std::string method = step.get_string("method");
+    return session_.api->raw(method == "POST" || method == "DELETE" ? method : "PATCH",
                              step.get_string("path") + kManager, json::write(body),
                              step.get_string("contentType"));
   }
@@ -229,6 +243,107 @@ int carry_out_undo(const Session& session, const json::Value& shown, json::Value
   return 0;
 }
 
+int carry_out(const Session& session, const json::Value& shown, const json::Value& plan) {
+  const std::string action = plan.get_string("action");
+  if (action == "undelete") return carry_out_undelete(session, plan);
+  if (action == "undo") return carry_out_undo(session, shown, plan);
+  const auto answer = StepSender(session).send(json::list_at(plan, "steps")[0]);
+  // The garbage collector may have been quicker, if an earlier step has deleted the object's owner.
+  if (!answer.ok() && !client::is_not_found(answer.error())) return fail(answer.error());
+  say(label_in_plan(plan) + " deleted\n");
+  return 0;
+}
+
+struct Proposal {
+  json::Array plans;                  // in the order of their execution
+  std::vector<std::string> problems;  // why objects have no plan
+};
+
+// `objects` are those of /insight/v1/last-command.
+Proposal plans_for_objects(const Session& session, json::Array objects) {
+  // What others need comes back first, and what the command has created goes last, the newest first.
+  std::ranges::stable_sort(objects, {}, [](const json::Value& one) {
+    const std::string type = one.get_string("type"), kind = one.get_string_path({"object", "kind"});
+    const bool is_home = kind == "Namespace" || kind == "CustomResourceDefinition";
+    return type == "created" ? std::pair(3, -one.get_int("firstRevision"))
+                             : std::pair(type == "updated" ? 2
+                                         : is_home         ? 0
+                                                           : 1,
+                                         std::int64_t{0});
+  });
+  Proposal proposal;
+  std::set<std::string> revived;
+  for (const json::Value& one : objects) {
+    const std::string type = one.get_string("type");
+    if (revived.contains(label_in_plan(one))) continue;
+    InsightQuery query = query_of_reference(member_or_null(one, "object"));
+    if (type != "deleted") {
+      const std::int64_t first = one.get_int("firstRevision");
+      add_revisions(query, first, type == "created" ? first : one.get_int("lastRevision"));
+      query.emplace_back("ofCommand", "true");
+    }
+    auto plan = ask_insight(session, type == "deleted" ? "undelete" : "undo", query);
+    if (!plan.ok()) {
+      proposal.problems.push_back(label_in_plan(one) + ": " + plan.error().message);
+      continue;
+    }
+    for (const json::Value& step : json::list_at(*plan, "steps")) revived.insert(label_in_plan(step));
+    proposal.plans.push_back(*std::move(plan));
+  }
+  return proposal;
+}
+
+// Shows the plans, asks the user, and carries them out.
+int offer_plans(const Session& session, const Proposal& proposal, const UndoOptions& options) {
+  const auto any_has = [&](std::string_view list) {
+    return std::ranges::any_of(proposal.plans,
+                               [&](const json::Value& plan) { return !json::list_at(plan, list).empty(); });
+  };
+  const bool asks = !options.yes && can_ask_user();
+  const bool has_conflicts = any_has("conflicts") || !proposal.problems.empty();
+  const bool is_cut =
+      std::ranges::any_of(proposal.plans, [](const json::Value& plan) { return plan.get_bool("cut"); });
+  const bool refuses = !options.partial && (has_conflicts || is_cut || any_has("gaps"));
+  for (const json::Value& plan : proposal.plans) print_undo_plan(plan, options.dry_run || asks || refuses);
+  for (const std::string& problem : proposal.problems) say(printable_line("Problem: " + problem) + ".\n");
+  if (options.dry_run) return 0;
+  if (!any_has("steps")) {
+    complain("Nothing was changed.\n");
+    return has_conflicts || any_has("notes") ? 1 : 0;
+  }
+  if (refuses)
+    return fail(own_error(
+        "nothing was changed, because the plan is not complete. Add --partial to carry it out anyway"));
+  if (asks && !user_says_yes("Continue?")) {
+    complain("Nothing was changed.\n");
+    return 1;
+  }
+  // Several people and scripts often share one user name.
+  if (!options.yes && !can_ask_user() && options.target.empty())
+    return fail_usage("without a terminal, name the object or add --yes");
+  // The values of Secrets are fetched before the first write, which could change the later plans.
+  json::Array whole = proposal.plans;
+  for (json::Value& plan : whole) {
+    if (std::ranges::none_of(json::list_at(plan, "steps"),
+                             [](const json::Value& step) { return step.get_bool("withheld"); }))
+      continue;
+    auto renewed = renewed_plan(session, plan);
+    if (!renewed.ok()) return fail(renewed.error());
+    plan = *std::move(renewed);
+  }
+  for (std::size_t i = 0; i < whole.size(); ++i) {
+    if (json::list_at(whole[i], "steps").empty() || carry_out(session, proposal.plans[i], whole[i]) == 0)
+      continue;
+    // A later object may need this one, such as the quota of its namespace.
+    for (++i; i < whole.size(); ++i) complain(label_in_plan(whole[i]) + " is skipped\n");
+    if (whole.size() > 1)
+      complain(
+          "Remove the cause, and name each of the remaining objects in `coxctl undo` or `coxctl delete`.\n");
+    return 1;
+  }
+  return 0;
+}
+
 }  // namespace
 
 std::vector<Argument> undo_arguments(UndoOptions& options, std::string target) {
@@ -252,34 +367,31 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
   }
   if (!shown->is_object())
     return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
-  const bool asks = !options.yes && can_ask_user();
-  const bool has_conflicts = !json::list_at(*shown, "conflicts").empty();
-  const bool refuses =
-      !options.partial && (has_conflicts || shown->get_bool("cut") || !json::list_at(*shown, "gaps").empty());
-  options.output.empty() ? print_undo_plan(*shown, options.dry_run || asks || refuses)
-                         : put(pretty_json(*shown) + "\n");
-  if (options.dry_run) return 0;
-  const json::Array& steps = json::list_at(*shown, "steps");
-  if (steps.empty()) {
-    complain("Nothing was changed.\n");
-    return has_conflicts || !json::list_at(*shown, "notes").empty() ? 1 : 0;
-  }
-  if (refuses)
-    return fail(own_error(
-        "nothing was changed, because the plan is not complete. Add --partial to carry it out anyway"));
-  if (asks && !user_says_yes("Continue?")) {
-    complain("Nothing was changed.\n");
-    return 1;
-  }
-  // Several people and scripts often share one user name.
-  if (!options.yes && !can_ask_user() && options.target.empty())
-    return fail_usage("without a terminal, name the object or add --yes");
-  const bool is_whole =
-      std::ranges::none_of(steps, [](const json::Value& step) { return step.get_bool("withheld"); });
-  const auto plan = is_whole ? shown : renewed_plan(session, *shown);
-  if (!plan.ok()) return fail(plan.error());
-  return plan->get_string("action") == "undelete" ? carry_out_undelete(session, *plan)
-                                                  : carry_out_undo(session, *shown, *plan);
+  if (options.output.empty()) return offer_plans(session, {.plans = {*shown}}, options);
+  put(pretty_json(*shown) + "\n");
+  return 0;
+}
+
+std::optional<int> undo_last_command(const Session& session, const InsightQuery& query,
+                                     const UndoOptions& options) {
+  const auto command = ask_insight(session, "last-command", query);
+  if (!command.ok()) return std::nullopt;  // the endpoint `undo` reports the same problem, or is enough
+  const json::Array& objects = json::list_at(*command, "objects");
+  const bool has_others = command->get_int("hidden") > 0 || command->get_bool("cut");
+  if (objects.empty() || (objects.size() == 1 && objects[0].get_string("type") != "created" && !has_others &&
+                          objects[0].get_int("firstRevision") == objects[0].get_int("lastRevision")))
+    return std::nullopt;
+  if (!options.output.empty() && !options.dry_run) return fail_usage("-o prints the plan: add --dry-run");
+  Proposal proposal = plans_for_objects(session, objects);
+  if (command->get_int("hidden") > 0)
+    proposal.problems.push_back("the command also wrote objects that you may not read");
+  if (command->get_bool("cut") || !json::list_at(*command, "gaps").empty())
+    proposal.problems.push_back("the command may have written more objects: look at `coxctl history`");
+  if (options.output.empty()) return offer_plans(session, proposal, options);
+  put(pretty_json(json::Value::object(
+          {{"plans", proposal.plans}, {"problems", json::list_of_strings(proposal.problems)}})) +
+      "\n");
+  return 0;
 }
 
 }  // namespace coxswain::cli

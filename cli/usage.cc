@@ -9,7 +9,7 @@ namespace coxswain::cli {
 namespace {
 
 // The flags that all commands of kubectl 1.36 have, and coxctl does not.
-constexpr std::string_view kKubectlFlags = "--log-flush-frequency --profile --profile-output --vmodule";
+constexpr std::string_view kKubectlFlags = "--profile --profile-output";
 
 bool has_word(std::string_view list, std::string_view word) {
   const std::vector<std::string> words = split(list, ' ');

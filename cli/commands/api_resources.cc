@@ -16,7 +16,7 @@ struct ApiResourcesOptions {
   std::vector<std::string> verbs, categories;
   std::string sort_by, output;
   bool no_headers = false;
-  bool cached = false;
+  bool cached = false, shows_managed_fields = false;
 };
 
 // Each of `wanted` may be several words with commas between them.
@@ -112,6 +112,8 @@ Command api_resources_command() {
             {.one_of = {"wide", "name", "json", "yaml", "kyaml"}}},
            {"--no-headers", &o->no_headers, "Print no header line"},
            {"--cached", &o->cached, "Allow an old list, as kubectl does; coxctl always has the newest one"},
+           {"--show-managed-fields", &o->shows_managed_fields,
+            "Accepted for scripts of kubectl; kinds have no managedFields"},
            colour_argument()},
       .run = [o](const GlobalOptions& global) { return run_api_resources(global, *o); }};
 }

@@ -6,7 +6,8 @@
 #include <cstdio>
 
 #include "cli/command.h"
-#include "cli/object_format.h"
+#include "cli/output.h"
+#include "cli/selection.h"
 #include "libs/api/meta/names.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
@@ -55,14 +56,16 @@ int run_cluster_info(const GlobalOptions& global) {
 }
 
 struct DumpOptions {
-  std::string folder, format = "json";
+  std::string folder, ignored_timeout;
+  OutputOptions output;
   std::vector<std::string> namespaces;
 };
 
 // Writes to standard output, or to files that only their owner can read. It goes on after a refused request.
 class ClusterDump {
  public:
-  ClusterDump(client::ApiClient& api, const DumpOptions& options) : api_(api), options_(options) {}
+  ClusterDump(client::ApiClient& api, const DumpOptions& options, const Output& output)
+      : api_(api), options_(options), output_(output) {}
 
   int run(std::vector<std::string> namespaces, bool all_namespaces) {
     dump_list({"", "v1", "Node", "nodes", false}, "", "nodes");
@@ -142,18 +145,23 @@ class ClusterDump {
     if (!items) return {};
     json::Value document =
         json::Value::object({{"apiVersion", kind.api_version()}, {"kind", std::string(kind.kind) + "List"}});
-    json::Value& listed = document.set("items", *std::move(items));
-    const std::string separator = options_.folder.empty() && options_.format == "yaml" ? "---\n" : "";
-    write_file((ns.empty() ? "" : ns + "/") + name + "." + options_.format,
-               [&] { write(separator + format_object(document, options_.format).value_or("")); });
-    return std::move(listed.as_array());
+    document.set("items", *items);
+    const Result<std::string> text = output_.text_of_list(std::move(document));
+    if (!text.ok()) {
+      code_ = fail(text.error());
+      has_stopped_ = true;
+      return {};
+    }
+    const std::string separator = options_.folder.empty() && ending_ == ".yaml" ? "---\n" : "";
+    write_file((ns.empty() ? "" : ns + "/") + name + ending_, [&] { write(separator + *text); });
+    return *std::move(items);
   }
 
   void dump_logs(const std::string& ns, const json::Value& pod) {
     const std::string name = pod.get_string_path({"metadata", "name"});
     if (has_stopped_ || !is_safe_name(name)) return;
     // A pod can have the name of a file beside its folder, such as pods.json. No name has an underscore.
-    const std::string folder = name.ends_with("." + options_.format) ? name + "_" : name;
+    const std::string folder = name.ends_with(ending_) ? name + "_" : name;
     write_file(ns + "/" + folder + "/logs.txt", [&] {
       for (const char* group : {"initContainers", "containers"})
         for (const json::Value& container : json::list_at_path(pod, {"spec", group}))
@@ -180,6 +188,10 @@ class ClusterDump {
 
   client::ApiClient& api_;
   const DumpOptions& options_;
+  const Output& output_;
+  const std::string ending_ = options_.output.format == "json"           ? ".json"
+                              : options_.output.format.ends_with("yaml") ? "." + options_.output.format
+                                                                         : ".txt";
   const bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
   std::FILE* file_ = stdout;
   int code_ = 0;
@@ -190,12 +202,15 @@ int run_dump(const GlobalOptions& global, DumpOptions options) {
   if (global.all_namespaces && !options.namespaces.empty())
     return fail_usage("-A and --namespaces exclude each other: leave out one");
   if (options.folder == "-") options.folder.clear();
+  if (options.output.format.empty() && options.output.template_text.empty()) options.output.format = "json";
+  const Result<Output> output = Output::make(options.output);
+  if (!output.ok()) return fail(output.error());
   const Result<Session> session = connect(global);
   if (!session.ok()) return fail(session.error());
   std::vector<std::string> namespaces =
       split(options.namespaces.empty() ? "kube-system," + session->ns : join(options.namespaces, ","), ',');
   namespaces.erase(std::unique(namespaces.begin(), namespaces.end()), namespaces.end());
-  return ClusterDump(*session->api, options).run(namespaces, global.all_namespaces);
+  return ClusterDump(*session->api, options, *output).run(namespaces, global.all_namespaces);
 }
 
 }  // namespace
@@ -210,23 +225,20 @@ Command cluster_info_command() {
                .summary = "Collect nodes, events, workloads and logs, for example for a bug report",
                .examples = "Example:\n  coxctl cluster-info dump -A --output-directory report\n\n"
                            "Secrets are not read, but the variables and the logs of pods may have passwords.",
-               .arguments =
-                   {{"--namespaces",
-                     &o->namespaces,
-                     "The namespaces, with commas between them (default: kube-system and the current one)",
-                     {.one_value = true}},
-                    {"--output-directory",
-                     &o->folder,
-                     "Write files into this folder, instead of to standard output",
-                     {.offer = Offer::kFiles}},
-                    {"-o,--output",
-                     &o->format,
-                     "The format of the objects",
-                     {.show_default = true, .one_of = {"json", "yaml", "kyaml"}}}},
+               .arguments = joined(
+                   {{{"--namespaces",
+                      &o->namespaces,
+                      "The namespaces, with commas between them (default: kube-system and the current one)",
+                      {.one_value = true}},
+                     {"--output-directory",
+                      &o->folder,
+                      "Write files into this folder, instead of to standard output",
+                      {.offer = Offer::kFiles}},
+                     {"--pod-running-timeout", &o->ignored_timeout,
+                      "Accepted for scripts of kubectl; the dump waits for no pod"}},
+                    output_arguments(o->output)}),
                .run = [o](const GlobalOptions& global) { return run_dump(global, *o); },
-               .all_namespaces = true,
-               .kubectl_flags =
-                   "--allow-missing-template-keys --pod-running-timeout --show-managed-fields --template"}}};
+               .all_namespaces = true}}};
 }
 
 }  // namespace coxswain::cli

@@ -83,6 +83,7 @@ bool open_in_browser(const std::string& link) {
 
 streams::Outcome<int> run_console(const GlobalOptions& global, const ConsoleFlags& flags) {
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
+  session.config.access->send_no_command_id();
   const http::ClientRequest probe{.method = "GET", .target = "/console/"};
   const Result<http::ClientResponse> page = session.api->transport()->send(probe);
   if (!page.ok()) return fail(page.error());

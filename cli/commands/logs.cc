@@ -5,6 +5,7 @@
 #include "cli/colour.h"
 #include "cli/log_sources.h"
 #include "cli/streams/arguments.h"
+#include "cli/streams/deleted_logs.h"
 #include "cli/streams/failure.h"
 #include "cli/streams/log_filter.h"
 #include "cli/streams/log_reader.h"
@@ -23,7 +24,7 @@ constexpr std::uint64_t kMostFixedLogs = 5;  // kubectl's default
 struct LogsOptions {
   std::vector<std::string> target;  // POD or TYPE/NAME, and the container if it is named there
   std::string label_selector, container, since, timeout = "20s";
-  std::string prefix, follow_pods;  // "true", "false", or "" if not given
+  std::string prefix, follow_pods, deleted;  // "true", "false", or "" if not given
   bool all_containers = false, all_pods = false, ignore_errors = false;
   std::uint64_t most_logs = 0;
   LogQuery query = {.tail = kTailNotGiven};
@@ -50,6 +51,9 @@ Result<void> complete_logs_options(LogsOptions& o) {
     return refusal("at most one of `sinceTime` or `sinceSeconds` may be specified");
   if (o.follow_pods == "true" && (query.previous || query.limit_bytes > 0))
     return refusal("--follow-pods cannot be combined with --previous or --limit-bytes");
+  if (o.deleted == "true" && (query.previous || o.follow_pods == "false"))
+    return refusal("--deleted cannot be combined with --previous or --follow-pods=false");
+  if (o.deleted == "true" && query.follow) o.follow_pods = "true";
   if (o.follow_pods == "true") query.follow = true;
   return {};
 }
@@ -61,7 +65,18 @@ bool follows_pods(const LogsOptions& o, const NamedObject& object) {
          !object.is("Pod") && object.value.get_string("kind") != "Job";
 }
 
-Failure follow_target(const Session& session, const LogsOptions& o, const NamedObject& object) {
+// Returns the name if the target is a pod, and else "".
+std::string pod_in_target(const LogsOptions& o) {
+  const std::string target = o.target.empty() ? "" : o.target[0];
+  const std::size_t slash = target.find('/');
+  if (slash == target.npos) return target;
+  const std::string type = target.substr(0, slash);
+  return type == "pod" || type == "pods" || type == "po" ? target.substr(slash + 1) : "";
+}
+
+// `object` is null if the target is a pod that need not exist.
+Result<FollowOptions> options_for_pods(const Session& session, const LogsOptions& o,
+                                       const NamedObject& object) {
   FollowOptions follow{.ns = session.ns,
                        .label_selector = o.label_selector,
                        .container = o.container,
@@ -69,12 +84,45 @@ Failure follow_target(const Session& session, const LogsOptions& o, const NamedO
                        .prefix = o.prefix != "false",
                        .query = o.query};
   if (o.most_logs != 0) follow.most_logs = o.most_logs;
-  if (object.is("Pod")) {
-    follow.field_selector = "metadata.name=" + object.name();
+  if (const std::string pod = object.is("Pod") ? object.name() : pod_in_target(o); !pod.empty()) {
+    follow.field_selector = "metadata.name=" + pod;
   } else if (o.label_selector.empty()) {
     COX_ASSIGN_OR_RETURN(follow.label_selector, pod_selector_of(object.value));
   }
+  return follow;
+}
+
+// Shows the logs of deleted pods, and then follows the others if that is wanted.
+Outcome<int> show_changing_pods(const Session& session, const LogsOptions& o, const NamedObject& object) {
+  COX_ASSIGN_OR_RETURN(const FollowOptions follow, options_for_pods(session, o, object));
+  DeletedPods deleted{.name = object.is("Pod") ? object.name() : pod_in_target(o),
+                      .since = o.query.since_seconds > 0 ? o.since : o.query.since_time};
+  FollowOptions gone = follow;
+  if (o.deleted == "true") {
+    if (o.prefix.empty() && !deleted.name.empty() && !o.query.follow) gone.prefix = false;
+    COX_ASSIGN_OR_RETURN(const int code, print_deleted_logs(session, deleted, gone));
+    if (!o.query.follow) return code;
+  } else if (o.deleted.empty() && stdout_is_terminal()) {
+    constexpr std::int64_t kLines = 10, kPods = 5;
+    gone.query.tail = gone.query.tail < 0 ? kLines : std::min(gone.query.tail, kLines);
+    deleted = {deleted.name, deleted.since.empty() ? "1h" : deleted.since, kPods, true};
+    static_cast<void>(print_deleted_logs(session, deleted, gone));  // another Kubernetes has no such logs
+  }
   return follow_pods(session, follow);
+}
+
+// Returns null for a selector, and for a pod that may be gone.
+Outcome<NamedObject> object_of_target(const Session& session, const LogsOptions& o) {
+  const std::string pod = pod_in_target(o);
+  if (o.target.empty() || (o.deleted == "true" && !pod.empty())) return NamedObject();
+  Outcome<NamedObject> object = get_named(session, o.target[0]);
+  if (object.ok() || object.error().code != ErrorCode::kNotFound) return object;
+  if (o.deleted == "true")
+    complain(
+        "To see the pods of a deleted workload, select them by their labels, as in `-l job-name=NAME`.\n");
+  else if (stdout_is_terminal() && !pod.empty() && was_deleted(session, pod))
+    complain("The pod was deleted. Add --deleted to see its last lines.\n");
+  return object;
 }
 
 Outcome<std::vector<json::Value>> pods_with_logs(const Session& session, const LogsOptions& o,
@@ -146,9 +194,8 @@ int print_logs(const Session& session, const LogsOptions& o, const std::vector<P
 Outcome<int> run_logs(const GlobalOptions& global, LogsOptions o) {
   COX_RETURN_IF_ERROR(complete_logs_options(o));
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
-  COX_ASSIGN_OR_RETURN(const NamedObject object,
-                       o.target.empty() ? NamedObject() : get_named(session, o.target[0]));
-  if (follows_pods(o, object)) return follow_target(session, o, object);
+  COX_ASSIGN_OR_RETURN(const NamedObject object, object_of_target(session, o));
+  if (o.deleted == "true" || follows_pods(o, object)) return show_changing_pods(session, o, object);
   COX_ASSIGN_OR_RETURN(const auto pods, pods_with_logs(session, o, object));
   std::vector<PrintedLog> logs;
   for (std::size_t i = 0; i < pods.size(); ++i) {
@@ -184,6 +231,7 @@ Command logs_command() {
           "Examples:\n"
           "  coxctl logs web-abc12 --tail=20\n"
           "  coxctl logs deployment/web -f\n"
+          "  coxctl logs deployment/web --deleted\n"
           "  coxctl logs -l app=web --all-containers --follow-pods | grep ERROR",
       .arguments =
           {{"target",
@@ -199,6 +247,10 @@ Command logs_command() {
            {"--follow-pods", &o->follow_pods,
             "Follow all pods, also new ones and restarted containers (default: with -f on a terminal, unless "
             "the target is a pod or a Job)",
+            yes_or_no},
+           {"--deleted", &o->deleted,
+            "Show the logs of the pods that were deleted within a day (default: with --follow-pods on a "
+            "terminal, 10 lines of each of the last 5 pods of the past hour)",
             yes_or_no},
            {"-p,--previous", &q.previous, "Show the log from before the last restart of the container"},
            {"--timestamps", &q.timestamps, "Put the time before each line"},

@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "cli/command.h"
+#include "cli/connection/access.h"
 #include "cli/streams/failure.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
@@ -110,6 +111,7 @@ Outcome<int> run_proxy(const GlobalOptions& global, ProxyFlags flags) {
     router.www = Descriptor(::open(flags.www.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!flags.www.empty() && !router.www) return system_error("serve the folder " + flags.www);
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
+  session.config.access->send_no_command_id();
   // This shows what the session adds to requests. It also lets a credential plugin ask the user now.
   http::ClientRequest probe{.target = "/"};
   COX_RETURN_IF_ERROR(session.prepare(probe));

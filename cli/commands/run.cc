@@ -18,6 +18,8 @@
 namespace coxswain::cli {
 namespace {
 
+constexpr const char* kIgnored = "Has no effect, as in kubectl";
+
 struct RunOptions {
   ChangeOptions change{.field_manager = "kubectl-run"};
   OutputOptions output;
@@ -28,6 +30,9 @@ struct RunOptions {
   std::string attach;  // "true", "false", or "" if not given
   std::vector<std::string> words, rest, env, annotations;
   bool is_command = false, leaves_stdin_open = false, privileged = false, exposes = false, removes = false;
+  std::vector<std::string> ignored_files;
+  std::string ignored_folder;
+  bool ignored_recursion = false;
 
   bool attaches() const { return attach.empty() ? shell.input : attach == "true"; }
 };
@@ -213,14 +218,16 @@ Command run_command() {
             {"--leave-stdin-open", &o->leaves_stdin_open,
              "Keep the container's input open after the first session"},
             {"--detach-keys", &o->shell.detach_keys, "The keys that end the session", {.show_default = true}},
+            {"-f,--filename", &o->ignored_files, kIgnored, {.one_value = true}},
+            {"-k,--kustomize", &o->ignored_folder, kIgnored},
+            {"-R,--recursive", &o->ignored_recursion, kIgnored},
             streams::pod_timeout_argument(o->timeout)},
            streams::shell_arguments(o->shell),
            removal_arguments(o->removal),
            o->overrides.arguments(),
            change_arguments(o->change, kDryRunFlag | kFieldManagerFlag | kSaveConfigFlag | kRecordFlag),
            output_arguments(o->output)}),
-      .run = [o](const GlobalOptions& global) { return run_pod(global, *o); },
-      .kubectl_flags = "--filename -f --kustomize -k --recursive -R"};
+      .run = [o](const GlobalOptions& global) { return run_pod(global, *o); }};
 }
 
 }  // namespace coxswain::cli

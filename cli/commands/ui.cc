@@ -96,6 +96,7 @@ class UiLoop {
  private:
   Result<void> use(GlobalOptions global, const std::string& kind) {
     COX_ASSIGN_OR_RETURN(const Session session, connect(global));
+    session.config.access->send_no_command_id();
     const Endpoint& endpoint = session.config.access->endpoint();
     if (endpoint.plugin) {  // a login may need the terminal
       leave_screen();

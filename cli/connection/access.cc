@@ -69,6 +69,7 @@ ClusterAccess::ClusterAccess(Endpoint endpoint, std::string ca_pem, ClientCreden
       ca_pem_(std::move(ca_pem)),
       flags_(std::move(flags)),
       timeout_ms_(timeout_ms),
+      command_id_(make_uuid(system_random())),
       credentials_(std::move(credentials)) {
   if (endpoint_.plugin || !endpoint_.token_file.empty()) credentials_.expires_unix_ms = 0;
 }
@@ -144,6 +145,8 @@ Result<ClusterAccess::Prepared> ClusterAccess::prepare(const std::string& url, h
   request.target.insert(0, parts.path);
   request.headers.insert(request.headers.end(), endpoint_.impersonation.begin(),
                          endpoint_.impersonation.end());
+  if (!command_id_.empty() && request.method != "GET")
+    request.headers.emplace_back("Kubectl-Session", command_id_);
   if (timeout_ms_ > 0 && (request.timeout_ms == 0 || request.timeout_ms > timeout_ms_))
     request.timeout_ms = timeout_ms_;
   if (flags_.verbosity > 0) complain(trace_request(flags_.verbosity, out.server, request));

@@ -32,6 +32,10 @@ class ClusterAccess {
   // credentials have expired earlier than they said.
   bool note_status(std::uint64_t login, int status);
 
+  // The writes of a command carry one ID, so that `coxctl undo` finds them all. A command that runs on, and
+  // writes whenever its user asks, calls this before its first write.
+  void send_no_command_id() { command_id_.clear(); }
+
   const Endpoint& endpoint() const { return endpoint_; }
   std::int64_t verbosity() const { return flags_.verbosity; }
 
@@ -44,6 +48,7 @@ class ClusterAccess {
   const std::string ca_pem_;
   const GlobalOptions flags_;
   const std::int64_t timeout_ms_;
+  std::string command_id_;
   std::mutex mutex_;  // guards the members below
   ClientCredentials credentials_;
   std::uint64_t login_ = 0;

@@ -31,6 +31,8 @@ std::string LogQuery::text(const std::string& container) const {
                              {"sinceSeconds", number(since_seconds, 1)},
                              {"sinceTime", since_time},
                              {"limitBytes", number(limit_bytes, 1)},
+                             {"deletedUID", deleted_uid},
+                             {"node", node},
                              {"container", container}});
 }
 

@@ -18,6 +18,7 @@ struct LogQuery {
   std::int64_t tail = -1;  // -1: all lines
   std::int64_t since_seconds = 0, limit_bytes = 0;
   std::string since_time;
+  std::string deleted_uid, node;  // only for the log of a deleted pod
 
   std::string text(const std::string& container) const;  // "?container=app&follow=true"
 };

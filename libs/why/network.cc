@@ -3,6 +3,7 @@
 
 #include "libs/api/rules/ingress_events.h"
 #include "libs/api/rules/selector.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/why/rules.h"
 
@@ -287,28 +288,53 @@ bool check_class(Inquiry& q, const Value& ingress) {
   return true;
 }
 
-// The rules get Secrets without their values, so only the events of coxswain-ingress can tell about the
-// expiry.
-void check_expiry(Inquiry& q, const Value& ingress, const Value& secret) {
-  const std::string& name = name_of(secret);
-  const std::string version = api::secret_in_event(name, text(secret, "metadata.resourceVersion"));
-  for (const bool has_expired : {true, false}) {
-    const char* reason = has_expired ? api::kCertificateExpired : api::kCertificateExpiresSoon;
-    const Value& event = q.warning(ingress, reason, version);
-    if (event.is_null()) continue;
-    q.add(has_expired ? Level::kCause : Level::kWarning, reason, ingress,
-          "The certificate in the Secret " + name + (has_expired ? " has expired." : " expires soon."))
-        .because(q.event_text(event))
-        .step(
-            "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
-            "failed.");
-    return;
+// A wildcard stands for one label, as in RFC 6125.
+bool covers(const std::string& certified, const std::string& host) {
+  const std::string name = to_lower(certified);
+  const std::size_t dot = host.find('.');
+  return name == host || (name.starts_with("*.") && dot != host.npos && name.substr(1) == host.substr(dot));
+}
+
+// `tls` is an element of the Ingress's `spec.tls`.
+void check_certificate(Inquiry& q, const Value& ingress, const Value& tls) {
+  constexpr std::size_t kCost = 100'000;
+  const std::string& secret = text(tls, "secretName");
+  if (!q.spend(kCost)) return;
+  const auto certificate = q.source.read_certificate(ns_of(ingress), secret);
+  const auto add = [&](Level level, std::string_view reason, const std::string& problem) {
+    Finding& finding =
+        q.add(level, reason, ingress, "The certificate in the Secret " + secret + " " + problem + ".");
+    if (certificate)
+      finding
+          .because("It is valid from " + format_rfc3339(certificate->validity.start_unix_ms) + " to " +
+                   format_rfc3339(certificate->validity.end_unix_ms) + ".")
+          .because(certificate->dns_names.empty() ? "It has no DNS name."
+                                                  : "It is for " + listed(certificate->dns_names) + ".")
+          .because(certificate->issuer.empty() ? "" : "Its issuer is " + certificate->issuer + ".");
+    const std::string create = command({"create", "secret", "tls", secret, "--cert=tls.crt", "--key=tls.key",
+                                        "--dry-run=client", "--output=yaml"},
+                                       ns_of(ingress));
+    finding.step(
+        "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
+        "failed.",
+        create.empty() || secret.starts_with('-') ? "" : create + " | coxctl replace -f -");
+  };
+  if (!certificate) return add(Level::kCause, "InvalidCertificate", "is not in the PEM format");
+  if (certificate->validity.end_unix_ms <= q.now_ms)
+    return add(Level::kCause, "CertificateExpired", "has expired");
+  if (certificate->validity.start_unix_ms > q.now_ms)
+    return add(Level::kCause, "CertificateNotValidYet", "is not valid yet");
+  Strings uncovered;
+  for (const Value& host : items(tls, "hosts")) {
+    if (!q.spend(20 * certificate->dns_names.size())) return;
+    if (std::ranges::none_of(certificate->dns_names,
+                             [&](const std::string& name) { return covers(name, plain(host)); }))
+      uncovered.push_back(plain(host));
   }
-  q.add(Level::kNote, "CertificateNotChecked", ingress,
-        "The certificate in the Secret " + name + " was not read, and no event says that it expires.")
-      .step("To see when it expires, pipe this command into `openssl x509 -noout -enddate`.",
-            command({"get", "secret/" + name, R"(--template={{index .data "tls.crt" | base64decode}})"},
-                    ns_of(ingress)));
+  if (!uncovered.empty())
+    return add(Level::kCause, "CertificateForOtherHosts", "is not for " + listed(uncovered));
+  if (pki::ends_soon(certificate->validity, q.now_ms))
+    add(Level::kWarning, "CertificateExpiresSoon", "expires soon");
 }
 
 // The rules know whether a Service or a Secret is still missing. An event stays after the object is back.
@@ -388,7 +414,7 @@ void check_ingress(Inquiry& q, const Value& ingress) {
                                  ns_of(ingress)));
     } else if (secret.object != nullptr) {
       if (text(*secret.object, "type") == "kubernetes.io/tls") tls_secrets.insert(name);
-      check_expiry(q, ingress, *secret.object);
+      check_certificate(q, ingress, tls);
     }
   }
   if (lacks_class) return;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "libs/common/json/json.h"
+#include "libs/common/pki/server_certificate.h"
 
 namespace coxswain::why {
 
@@ -42,6 +43,9 @@ class Source {
   // caller may see that write in the history.
   virtual std::optional<PastWrite> find_change(const std::string& resource, const json::Value& object,
                                                std::string_view field) = 0;
+  // The certificate in `tls.crt` of a Secret that the caller may read; get() hides the values of Secrets.
+  virtual std::optional<pki::ServerCertificate> read_certificate(const std::string& ns,
+                                                                 const std::string& secret) = 0;
   // If this becomes true, the rules stop, and the answer says that it is incomplete.
   virtual bool is_out_of_time() = 0;
 };

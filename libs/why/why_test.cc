@@ -121,6 +121,14 @@ class FakeCluster : public Source {
   std::optional<PastWrite> find_change(const std::string&, const Value&, std::string_view) override {
     return PastWrite{kNowMs - 300'000, "ann"};
   }
+  // A test gives a Secret the member `certificate`, with its start and end in days from now.
+  std::optional<pki::ServerCertificate> read_certificate(const std::string&,
+                                                         const std::string& secret) override {
+    const Value& given = at(by_title["Secret " + secret], "certificate");
+    if (given.is_null()) return std::nullopt;
+    const auto time = [&](const char* key) { return kNowMs + number(given, key) * 86'400'000; };
+    return pki::ServerCertificate{{time("start"), time("end")}, "Test CA", split(text(given, "names"), ' ')};
+  }
   bool is_out_of_time() override { return hidden.contains("time"); }
 
   std::set<std::string> hidden;

@@ -103,7 +103,7 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
   return CertificatePtr(std::move(out));
 }
 
-Validity validity_of(const Certificate& certificate) {
+pki::Validity validity_of(const Certificate& certificate) {
   // Clients refuse a certificate with a malformed time, so it counts as expired.
   const auto unix_ms = [](const ASN1_TIME* time) -> std::int64_t {
     std::tm parts{};
@@ -111,12 +111,6 @@ Validity validity_of(const Certificate& certificate) {
   };
   const X509* leaf = certificate.chain[0].get();
   return {unix_ms(X509_get0_notBefore(leaf)), unix_ms(X509_get0_notAfter(leaf))};
-}
-
-bool is_due_for_renewal(const Validity& validity, std::int64_t now_unix_ms) {
-  constexpr std::int64_t kMostMs = 14 * 86'400'000;
-  const std::int64_t lifetime_ms = validity.end_unix_ms - validity.begin_unix_ms;
-  return validity.end_unix_ms - now_unix_ms <= std::clamp<std::int64_t>(lifetime_ms / 6, 0, kMostMs);
 }
 
 bool show_certificate(const Certificate& certificate, SSL* connection) {

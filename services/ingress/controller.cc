@@ -189,8 +189,7 @@ class Ingresses {
     }
   }
 
-  // Names only the certificate that ends first, so that an Ingress causes one event. `coxctl why` compares
-  // the version with that of the Secret, because the event stays after a renewal.
+  // Names only the certificate that ends first, so that an Ingress causes one event.
   void warn_of_expiry(const Ingress& ingress) {
     const std::int64_t now_ms = context_.clock.unix_ms();
     std::string first;
@@ -198,15 +197,14 @@ class Ingresses {
     for (const auto& tls : ingress.spec.tls) {
       const Secrets::Read* secret = secrets_.find(ingress.metadata.namespace_ + "/" + tls.secretName);
       if (secret == nullptr || !secret->certificate.ok()) continue;
-      const Validity validity = validity_of(**secret->certificate);
-      if (!is_due_for_renewal(validity, now_ms) || (!first.empty() && end_ms <= validity.end_unix_ms))
-        continue;
-      first = api::secret_in_event(tls.secretName, secret->version);
+      const pki::Validity validity = validity_of(**secret->certificate);
+      if (!pki::ends_soon(validity, now_ms) || (!first.empty() && end_ms <= validity.end_unix_ms)) continue;
+      first = "the Secret " + tls.secretName;
       end_ms = validity.end_unix_ms;
     }
     if (first.empty()) return;
     const bool has_expired = end_ms <= now_ms;
-    remind(ingress, has_expired ? api::kCertificateExpired : api::kCertificateExpiresSoon,
+    remind(ingress, has_expired ? "CertificateExpired" : "CertificateExpiresSoon",
            "the certificate in " + first + " " + (has_expired ? "expired" : "expires") + " at " +
                format_rfc3339(end_ms) + ": put a new one into that Secret");
   }

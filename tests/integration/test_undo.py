@@ -102,12 +102,91 @@ def test_several_objects(s):
         coxctl(s, "apply", "-f", s.home / "set.json", "--set", "s")
     apply("1")
     apply("2")
-    check("belongs to a set" in coxctl(s, "undo", "--dry-run"), "undo says that it takes back only a part of a set")
+    check("belongs to a set" in coxctl(s, "undo", "cm/a", "--dry-run"), "undo says that it takes back only a part of a set")
     coxctl(s, "delete", "cm", "a", "b", "c")
     coxctl(s, "undelete", "cm", "a", "b")
     coxctl(s, "delete", "cm", "a")
     coxctl(s, "undelete", "cm/a", "cm/c")
     check(all(get(s, f"{CORE}/configmaps/{name}") for name in "abc"), "all objects are back")
+
+
+def test_undo_takes_back_a_whole_command(s):
+    def apply(values, *more):
+        objects = [{"apiVersion": "v1", "kind": "Secret" if name == "key" else "ConfigMap", "metadata": {"name": name},
+                    "stringData" if name == "key" else "data": {"a": value}} for name, value in values.items()]
+        (s.home / "set.json").write_text("".join(json.dumps(one) for one in [*objects, *more]))
+        coxctl(s, "apply", "-f", s.home / "set.json", "--set", "s", "-n", "shop")
+
+    def state():
+        return {one["metadata"]["name"]: one["data"]["a"] for kind in ("configmaps", "secrets")
+                for one in get(s, f"{shop}/{kind}")["items"] if "a" in one.get("data", {})}
+    shop = "/api/v1/namespaces/shop"
+    history(s, "web")
+    coxctl(s, "create", "namespace", "shop")
+    check("may hold data" in coxctl(s, "undo", "--dry-run"), "the plan for a new namespace")
+    check("Nothing was changed" in coxctl(s, "undo", "-y", code=1) and "deletionTimestamp" not in get(s, shop)["metadata"], "it stays")
+    apply({"changed": "1", "pruned": "1", "same": "1", "key": "1"})
+    first = state()
+    apply({"changed": "2", "new": "2", "same": "1", "key": "2"}, {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}, "spec": {"type": "NodePort", "ports": [{"port": 80}]}})
+    second = state()
+    equal([plan["action"] for plan in json.loads(coxctl(s, "undo", "--dry-run", "-o", "json"))["plans"]],
+          ["undelete", "undo", "undo", "undo", "delete", "delete"], "the plans, with one for the parent of the set")
+    check("--yes" in coxctl(s, "undo", code=1) and state() == second, "a script must confirm")
+    coxctl(s, "undo", "-y")
+    equal((state(), get(s, shop + "/services/web")), (first, None), "the state after the undo")
+    coxctl(s, "undo", "-y")
+    equal((state(), get(s, shop + "/services/web") is None), (second, False), "the state after the second undo")
+
+    grant(s, "jane", "shop", ["configmaps"], ["get", "patch"])
+    apply({"changed": "3", "newer": "3", "same": "1", "key": "2"})
+    coxctl(s, "label", "cm/newer", "owner=jane", "-n", "shop", "--as=jane")
+    third = state()
+    check("--partial" in coxctl(s, "undo", "-y", code=1) and state() == third, "another user's change of a new object stops the command")
+    coxctl(s, "undo", "-y", "--partial")
+    equal(state(), {**second, "newer": "3"}, "that object stays")
+
+
+def test_a_command_is_told_by_its_id(s):
+    def written(user=None):
+        return [(one["type"], one["object"]["name"]) for one in ask(s, "last-command", user)["objects"]]
+
+    def send(command, method, name, user=None):
+        headers = {**({"Kubectl-Session": command} if command else {}), **({"Impersonate-User": user} if user else {})}
+        answer = s.call(method, CORE + "/configmaps" + ("" if method == "POST" else f"/{name}"), {"metadata": {"name": name}}, headers=headers)
+        check(answer.status < 300, f"{method} {name}: {answer.status}")
+    history(s, "web")
+    grant(s, "eve", "default", ["configmaps"], ["create"])
+    for command, method, name, user in [("1", "POST", "old", None), ("2", "POST", "a", None), ("3", "POST", "beside", None), ("2", "POST", "eves", "eve"),
+                                        ("2", "POST", "brief", None), ("2", "DELETE", "brief", None), ("2", "DELETE", "old", None)]:
+        send(command, method, name, user)
+    equal(written(), [("created", "a"), ("deleted", "old")], "the objects of the last command")
+    ask(s, "last-command", "eve", status=403)
+    for name in "xy":
+        send("", "POST", name)
+    equal(written(), [("created", "y")], "a request without an ID stands alone")
+
+
+def test_deleted_pods_are_shown_only_to_the_users_of_their_namespace(s):
+    def names(user=None, **query):
+        return [one["pod"]["metadata"]["name"] for one in ask(s, "deleted-pods", user, namespace="shop", **query)["items"]]
+
+    def delete(name, **spec):
+        make(s, "pods", "shop", name, spec={**POD, **spec})
+        coxctl(s, "label", "pod", name, f"app={name}", "-n", "shop")
+        coxctl(s, "delete", "pod", name, "-n", "shop", "--force")
+    history(s, "web")
+    with daemons(s, "controller-manager"):
+        coxctl(s, "create", "namespace", "shop")
+        until("the account exists", lambda: get(s, "/api/v1/namespaces/shop/serviceaccounts/default"))
+        for name in ("a", "b"):
+            delete(name, nodeName="n")
+        delete("pending")
+        equal([names(), names(labelSelector="app=a"), names(name="b"), names(limit=1)], [["b", "a"], ["a"], ["b"], ["b"]], "the pods")
+        ask(s, "deleted-pods", "eve", status=403, namespace="shop")
+        coxctl(s, "delete", "namespace", "shop")
+        coxctl(s, "create", "namespace", "shop")
+    grant(s, "eve", "shop", ["pods"])
+    equal(names("eve"), [], "the pods that a new tenant sees")
 
 
 def test_an_owner_and_its_timeline(s):

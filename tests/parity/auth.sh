@@ -40,5 +40,6 @@ metadata: {name: dash, labels: {kubernetes.io/cluster-service: "true", kubernete
 spec: {ports: [{name: web, port: 443}]}
 END
 k cluster-info -n auth | sed '$d'  # the last line names the program
+k cluster-info dump --namespaces default -o 'jsonpath={.kind} '
 k cluster-info dump --output-directory dump
 find dump -type f | sort

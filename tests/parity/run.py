@@ -3,6 +3,8 @@
 
 usage: COXSWAIN_KUBECTL=PROGRAM run.py BUILD [SCRIPT...]      SCRIPT is a name such as `get`; the default is all scripts here
 
+With COXSWAIN_KUBE_APISERVER=PROGRAM, the servers are those of Kubernetes, with Debian's etcd.
+
 Each program has an api-server of its own, without controllers or nodes. A script calls the program as `k`. It starts in an empty
 folder, with a private copy of the kubeconfig, whose namespace is new and has the name of the script. Standard error is compared
 only where the script redirects it. `$FILES` is the folder tests/parity/files. `$KUBECTL` is kubectl in both runs, for preparations.
@@ -18,7 +20,8 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "integration"))
+sys.path[:0] = [str(HERE.parent / "integration"), str(HERE.parent / "bench")]
+from compare import KubeApiserver  # noqa: E402
 from server import Server  # noqa: E402
 
 # The descriptor 3 keeps the record of the commands out of the script's pipes.
@@ -70,7 +73,8 @@ def main():
     programs = pathlib.Path(sys.argv[1]).resolve() / "bin"
     scripts = [HERE / f"{name}.sh" for name in sys.argv[2:]] or sorted(HERE.glob("*.sh"))
     clients = [pathlib.Path(os.environ["COXSWAIN_KUBECTL"]).resolve(), programs / "coxctl"]
-    servers = [Server(programs / "api-server") for _ in clients]
+    peer = os.environ.get("COXSWAIN_KUBE_APISERVER")
+    servers = [KubeApiserver(peer) if peer else Server(programs / "api-server") for _ in clients]
     failed = skipped = 0
     try:
         for server in servers:

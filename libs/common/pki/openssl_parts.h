@@ -51,7 +51,9 @@ inline Key parse_key(const std::string& pem) {
 
 inline Certificate parse_certificate(const std::string& pem) {
   Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  return Certificate(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
+  // For a block with encryption headers, OpenSSL would otherwise ask for a password on the terminal.
+  const auto no_password = [](char*, int, int, void*) { return -1; };
+  return Certificate(PEM_read_bio_X509(bio.get(), nullptr, no_password, nullptr));
 }
 
 inline bool add_extension(X509* certificate, X509* issuer, int nid, const std::string& value) {

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 
 std::string encode_author(const Call& call) {
-  constexpr std::size_t kMostUserBytes = 400, kMostOtherBytes = 128;
+  constexpr std::size_t kMostUserBytes = 400, kMostOtherBytes = 128, kMostCommandIdBytes = 16;
   const http::Request& request = call.request();
   std::string text;
   text.reserve(160);
@@ -18,12 +18,13 @@ std::string encode_author(const Call& call) {
         std::string_view(request.query_value("fieldManager")),
         http::find_header(request.headers, "User-Agent")})
     put_bytes(&text, utf8_start(part, kMostOtherBytes));
+  put_bytes(&text, http::find_header(request.headers, "Kubectl-Session").substr(0, kMostCommandIdBytes));
   return text;
 }
 
 Author decode_author(std::string_view text) {
   WireReader in(text);
-  return {in.bytes(), in.bytes(), in.bytes(), in.bytes(), in.bytes(), in.bytes()};
+  return {in.bytes(), in.bytes(), in.bytes(), in.bytes(), in.bytes(), in.bytes(), in.bytes()};
 }
 
 }  // namespace coxswain::registry

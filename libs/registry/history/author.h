@@ -14,8 +14,9 @@ struct Author {
   std::string_view impersonator;  // the sender, if it has impersonated `user`
   std::string_view verb;
   std::string_view subresource;
-  std::string_view field_manager;  // the client chooses this part and the next one
+  std::string_view field_manager;  // the client chooses this part and the next ones
   std::string_view user_agent;
+  std::string_view command_id;  // the same for all requests of one run of kubectl or coxctl
 };
 
 std::string encode_author(const Call& call);

@@ -16,6 +16,7 @@
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/core/rest.h"
 #include "services/kubelet/pods/images.h"
+#include "services/kubelet/pods/log_keeper.h"
 #include "services/kubelet/runtime/host/start_limits.h"
 #include "services/kubelet/volumes/volume_files.h"
 
@@ -82,6 +83,7 @@ PodActions::PodActions(const Parts& parts)
       room_(parts.room),
       statuses_(parts.statuses),
       prober_(parts.prober),
+      logs_(parts.logs),
       images_(
           std::make_unique<PodImages>(runtime_, pod_api_, entries_, health_, parts.pulls, *options_.clock)),
       hooks_(kHooksAtOnce) {}
@@ -530,6 +532,11 @@ bool PodActions::remove_container(PodEntry& entry, const Action& action) {
     return false;
   }
   const auto* known = entry.observed.find(action.id);
+  // An evicted pod loses its containers before it is deleted.
+  const bool goes_with_pod = entry.forgetting || entry.memory.files_go || is_over(entry.pod->status);
+  if (goes_with_pod && known && known->started_ms > 0 && known == entry.observed.latest(action.container) &&
+      !entry.removals.contains(action.id))
+    logs_.keep(*entry.pod, *known);
   auto removed = known ? remove(runtime_, *known) : Result<void>();
   if (!removed.ok()) {
     removal_failed(entry, action.id, removed.error());

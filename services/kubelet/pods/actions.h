@@ -22,6 +22,7 @@
 
 namespace coxswain::kubelet {
 
+class LogKeeper;
 class PodImages;
 class PullRecords;
 
@@ -39,6 +40,7 @@ class PodActions {
     StatusWriter& statuses;
     Prober& prober;
     PullRecords& pulls;
+    LogKeeper& logs;
   };
   explicit PodActions(const Parts& parts);
   ~PodActions();
@@ -86,6 +88,7 @@ class PodActions {
   NodeRoom& room_;
   StatusWriter& statuses_;
   Prober& prober_;
+  LogKeeper& logs_;
   const std::unique_ptr<PodImages> images_;  // a pointer avoids including images.h here
   Lanes hooks_;                              // by pod uid
   std::mutex mutex_;

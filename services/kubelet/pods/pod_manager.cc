@@ -119,7 +119,8 @@ PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes
           }),
       evictions_(entries_, volumes, options_, [this](const Eviction& eviction) { evict(eviction); }),
       pulls_(volumes.root_dir() + "/" + kImagePulls, *options_.clock),
-      actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_, pulls_}),
+      actions_(
+          {runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_, pulls_, logs_}),
       leftovers_(runtime, volumes, entries_, health_, options_) {}
 
 PodManager::~PodManager() { stop(); }
@@ -502,7 +503,10 @@ void PodManager::relist_loop(std::stop_token stop) {
 
 void PodManager::eviction_loop(std::stop_token stop) {
   std::int64_t pause_ms = options_.eviction_ms;
-  while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
+  while (sleep_for_ms(pause_ms, stop)) {
+    logs_.expire();
+    pause_ms = evictions_.look();
+  }
 }
 
 // See volumes/sub_path_sources.h. A pod with overlong subPaths is evicted, so that it cannot create such

@@ -14,6 +14,7 @@
 #include "services/kubelet/pods/actions.h"
 #include "services/kubelet/pods/evictions.h"
 #include "services/kubelet/pods/leftovers.h"
+#include "services/kubelet/pods/log_keeper.h"
 #include "services/kubelet/pods/node_room.h"
 #include "services/kubelet/pods/options.h"
 #include "services/kubelet/pods/pod_api.h"
@@ -48,6 +49,7 @@ class PodManager {
   // error is a message for users.
   Result<std::string> log_container(const std::string& ns, const std::string& pod,
                                     const std::string& container, bool previous) const;
+  const LogKeeper& logs_of_deleted_pods() const { return logs_; }
 
  private:
   struct Worker {
@@ -83,6 +85,7 @@ class PodManager {
   Prober prober_;
   Evictions evictions_;
   PullRecords pulls_;
+  LogKeeper logs_{runtime_, *options_.clock};
   PodActions actions_;
   Leftovers leftovers_;
   std::vector<std::jthread> threads_;

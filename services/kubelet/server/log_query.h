@@ -13,7 +13,9 @@ namespace coxswain::kubelet {
 struct LogQuery {
   LogOptions options;
   bool previous = false;
-  std::int64_t limit_bytes = -1;  // < 0: none
+  std::string deleted_uid;                    // if it is set, the log is that of a deleted pod
+  std::int64_t namespace_created_unix_s = 0;  // older pods belonged to another namespace of this name
+  std::int64_t limit_bytes = -1;              // < 0: none
 };
 
 Result<LogQuery> parse_log_query(const http::Request& request, std::int64_t now_unix_ms);

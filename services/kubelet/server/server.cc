@@ -280,8 +280,24 @@ class ServerImpl : public KubeletServer {
     return !exchange.closed();
   }
 
+  void send_kept_log(http::Exchange& exchange, const std::string& ns, const std::string& pod,
+                     const std::string& container, const LogQuery& query) {
+    const auto log = pods_.logs_of_deleted_pods().find(ns, pod, query.deleted_uid, container);
+    if (log == nullptr || log->pod_created_unix_s < query.namespace_created_unix_s)
+      return answer(
+          exchange, 400,
+          "the node does not have this log. It keeps the logs of deleted pods for a day, as far as they fit "
+          "into 16 MiB, and until its kubelet restarts\n");
+    std::string text =
+        select_lines(log->text, query.options.tail, query.options.since_unix_s, query.options.timestamps);
+    if (query.limit_bytes >= 0 && query.limit_bytes < std::ssize(text))
+      text.resize(static_cast<std::size_t>(query.limit_bytes));
+    answer(exchange, 200, text);
+  }
+
   void stream_logs(const std::shared_ptr<http::Exchange>& exchange, const std::string& ns,
                    const std::string& pod, const std::string& container, const LogQuery& query) {
+    if (!query.deleted_uid.empty()) return send_kept_log(*exchange, ns, pod, container, query);
     const auto id = pods_.log_container(ns, pod, container, query.previous);
     if (!id.ok()) return answer_error(*exchange, id.error());
     std::stop_source ended;
@@ -350,6 +366,10 @@ Result<LogQuery> parse_log_query(const http::Request& request, std::int64_t now_
   out.options.follow = query_bool(request, "follow");
   out.options.timestamps = query_bool(request, "timestamps");
   out.previous = query_bool(request, "previous");
+  out.deleted_uid = request.query_value("deletedUID");
+  if (request.has_query("namespaceCreated")) {
+    COX_ASSIGN_OR_RETURN(out.namespace_created_unix_s, number(request, "namespaceCreated"));
+  }
   if (request.has_query("tailLines")) {
     COX_ASSIGN_OR_RETURN(out.options.tail, number(request, "tailLines"));
   }

@@ -238,6 +238,13 @@ def test_port_forward_and_logs_follow_the_pods(c):
         check(logs.text.count("starting ") == 3 and logs.text.count("stopping") == 2, f"each line comes once: {logs.text}")
         os.write(forward.keys, b"\x03")
         forward.ends_with(0)
+    with Running(c, "logs", "deploy/web", "-f") as logs:
+        logs.shows(rf"(?s)pod/{old} is gone since .*starting {old}.*stopping.*starting {new}")
+    with Running(c, "logs", old) as logs:
+        logs.shows("Add --deleted")
+    with Running(c, "logs", old, "--deleted", "--tail=1") as logs:
+        logs.ends_with(0)
+        check(logs.text.endswith("were:\r\nstopping\r\n"), f"the last line of the deleted pod: {logs.text}")
 
 
 def test_debug(c):

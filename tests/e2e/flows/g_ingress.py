@@ -230,9 +230,10 @@ def test_why_reports_an_expired_certificate(c):
                              check=True, capture_output=True, text=True).stdout
     check("CertificateExpired" not in reasons(), "a valid certificate")
     create(c, NS, "v1", "Secret", "tls", type="kubernetes.io/tls", stringData={"tls.crt": expired, "tls.key": (c.home / "ingress.key").read_text()})
-    wait_until("why names the expiry", 40, lambda: "CertificateExpired" in reasons())
+    check("CertificateExpired" in reasons(), "why names the expiry")
+    wait_until("an event reports it", 40, lambda: c.get("events", "-n", NS, "--field-selector=reason=CertificateExpired")["items"])
     new_certificate(c, "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
-    check("CertificateExpired" not in reasons(), "the old event does not count after the renewal")
+    check("CertificateExpired" not in reasons(), "the certificate is renewed")
 
 
 def test_the_paths_of_a_host_lead_to_different_services(c):

@@ -4,6 +4,7 @@
 #include "libs/common/json/string_list.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/history/author.h"
+#include "libs/registry/insight/own_changes.h"
 #include "libs/registry/insight/reversal.h"
 #include "libs/registry/insight/revival.h"
 #include "libs/registry/insight/undo_plans.h"
@@ -24,7 +25,10 @@ bool is_by_user(const archive::Change& change) {
 class Undoing {
  public:
   Undoing(const Request& request, Past& past, const PastObject& object, store::EntryPtr current)
-      : object_(object), current_(std::move(current)), secrets_(request, past) {}
+      : object_(object),
+        current_(std::move(current)),
+        is_part_(request.query.flag("ofCommand")),
+        secrets_(request, past) {}
 
   // Returns false if the change has touched nothing that undo changes.
   api::ApiResult<bool> add(const archive::Change& change) {
@@ -91,15 +95,17 @@ class Undoing {
 
  private:
   json::Array notes() const {
-    if (wanted_ == now_ || now_.find_path({"metadata", "labels", api::kPartOfSet}) == nullptr) return {};
+    if (is_part_ || wanted_ == now_ || now_.find_path({"metadata", "labels", api::kPartOfSet}) == nullptr)
+      return {};
     return {json::Value::object({{"object", reference_to(*object_.kind, object_.ns, object_.name)},
                                  {"text",
-                                  "belongs to a set, whose other objects stay as they are. To take back the "
-                                  "whole set, apply its earlier files"}})};
+                                  "belongs to a set, whose other objects stay as they are. `coxctl undo` "
+                                  "without an object takes back all of your last command"}})};
   }
 
   const PastObject& object_;
   const store::EntryPtr current_;
+  const bool is_part_;  // of a command that is taken back as a whole
   OldSecrets secrets_;
   const json::Value now_ = editable_part(object_of(*current_));
   json::Value wanted_ = now_;
@@ -139,13 +145,64 @@ api::ApiResult<json::Value> plan_undo(const Request& request, Past& past, const 
   return answer;
 }
 
+// An undelete could not bring back the data or the other objects that go with these.
+bool holds_data(const Kind& kind) {
+  constexpr std::string_view kKinds[] = {"namespaces", "persistentvolumeclaims", "persistentvolumes",
+                                         "customresourcedefinitions.apiextensions.k8s.io"};
+  return std::ranges::contains(kKinds, name_of_kind(kind));
+}
+
+// Plans the deletion of an object that a command has created.
+api::ApiResult<json::Value> plan_removal(const Request& request, Past& past, const PastObject& object,
+                                         const store::Entry& current) {
+  archive::Query query = object.query;
+  query.after = current.create_revision - 1;
+  query.newest_first = query.with_values = false;
+  std::optional<archive::Change> creation;
+  bool was_changed = false;
+  COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
+    if (!creation) creation = change;
+    const Author first = decode_author(creation->author), author = decode_author(change.author);
+    was_changed = is_by_user(change) && (author.user != first.user || author.command_id != first.command_id);
+    return !was_changed;
+  }));
+  if (request.reader.is_out_of_time() || !creation || creation->revision != current.create_revision)
+    return api::expired("the history does not have the creation of " + label_of(object) +
+                        ". To remove it, use `coxctl delete " + label_of(object) + "`");
+  const json::Value reference = reference_to(*object.kind, object.ns, object.name);
+  json::Array notes, steps;
+  if (holds_data(*object.kind)) {
+    notes.push_back(json::Value::object(
+        {{"object", reference},
+         {"text",
+          "stays, because it may hold data. `coxctl delete --preview` shows what would go with it"}}));
+  } else if (!was_changed) {
+    steps.push_back(step_to_delete(object_of(current), std::string(object.kind->resource->plural)));
+  }
+  const bool has_conflict = was_changed && notes.empty();
+  json::Value answer = json::Value::object(
+      {{"object", reference},
+       {"action", "delete"},
+       {"changes", json::Value::array({describe_change(*creation)})},
+       {"conflicts", has_conflict ? json::Value::array({"the object"}) : json::Value::array()},
+       {"notes", std::move(notes)},
+       {"steps", std::move(steps)}});
+  past.add_coverage(answer);
+  return answer;
+}
+
 api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
   archive::Query query = object.query;
   const std::string at = request.query.text("at");
   const store::Revision only = request.query.number("revision");
-  if (!at.empty() && only != 0) return api::bad_request("give either `at` or `revision`");
+  if (request.query.flag("ofCommand")) {
+    COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
+    if (current != nullptr && current->create_revision == only && only > query.after && at.empty())
+      return plan_removal(request, past, object, *current);
+  }
   if (!at.empty()) {
+    if (only != 0) query.upto = only;
     COX_ASSIGN_OR_RETURN(query.after, past.revision_named(at));
     if (query.after <= object.query.after)
       return api::expired("the namespace was created or restored later: name a later time");
@@ -163,70 +220,20 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   return answer;
 }
 
-// Returns the caller's last write up to `upto`, without values. One write may have changed several objects.
-api::ApiResult<std::vector<archive::Change>> own_write(const Request& request, Past& past,
-                                                       store::Revision upto) {
-  const std::string ns = request.query.text("namespace");
-  archive::Query query{.prefix = "/registry/", .upto = upto, .with_values = false};
-  query.wanted = [&ns](std::string_view key, archive::ChangeType) {
-    if (key.starts_with("/registry/core/events/") || key.starts_with("/registry/coordination.k8s.io/"))
-      return false;
-    return ns.empty() || (std::ranges::count(key, '/') == 5 && split_key(key).ns == ns);
-  };
-  std::vector<archive::Change> found;
-  COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
-    if (!found.empty() && change.revision != found[0].revision) return false;
-    const Author author = decode_author(change.author);
-    if (author.user == request.reader.user().name && author.subresource != "status") found.push_back(change);
-    return true;
-  }));
-  return found;
-}
-
-api::ApiResult<PastObject> object_of_key(const Request& request, Past& past, std::string_view key) {
-  for (const Kind* kind : request.reader.kinds()) {
-    if (!key.starts_with(key_prefix(*kind->resource, ""))) continue;
-    PastObject object{kind, std::string(kind->resource->namespaced ? split_key(key).ns : ""),
-                      std::string(split_key(key).name)};
-    const std::optional<store::Revision> after = past.visible_after(*kind, object.ns, object.name);
-    // An earlier user or ServiceAccount may have had this name, so the object is not named.
-    if (!after)
-      return api::Status(403, "Forbidden",
-                         "you may not read the object of your last change: ask an administrator");
-    object.query = {.prefix = std::string(key), .is_key = true, .after = *after};
-    return object;
-  }
-  return nothing_to_undo(
-      "the kind of your last change is no longer defined: look at `coxctl history --deleted -A`");
-}
-
 api::ApiResult<json::Value> undo_own(const Request& request, Past& past) {
   const Query& given = request.query;
   if (!given.text("kind").empty() || !given.text("at").empty() || given.number("revision") != 0 ||
       given.flag("secretValues"))
     return api::bad_request("`kind`, `at`, `revision` and `secretValues` need the `name` of an object");
-  // Every pod has a token, so a caller without roles must not cause a scan of the whole history.
-  if (!request.reader.may_read_anything(given.text("namespace")))
-    return api::Status(403, "Forbidden",
-                       "undo needs the permission to read the changed object: ask an administrator");
+  COX_RETURN_IF_ERROR(check_may_search(request));
   for (store::Revision upto = INT64_MAX; !request.reader.is_out_of_time();) {
-    COX_ASSIGN_OR_RETURN(std::vector<archive::Change> write, own_write(request, past, upto));
+    COX_ASSIGN_OR_RETURN(const std::vector<archive::Change> write, own_write(request, past, upto));
     if (write.empty()) break;
     upto = write[0].revision - 1;
-    // A write also counts its object in the quotas.
-    if (write.size() > 1)
-      std::erase_if(write, [](const archive::Change& one) {
-        return one.key().starts_with("/registry/core/resourcequotas/") &&
-               one.type() == archive::ChangeType::kUpdated;
-      });
     for (const archive::Change& change : write) {
       if (request.reader.is_out_of_time()) break;
-      COX_ASSIGN_OR_RETURN(const PastObject object, object_of_key(request, past, change.key()));
-      if (change.revision <= object.query.after)
-        return api::expired(
-            "the namespace of your last change was created again or restored: ask an administrator");
-      if (change.after == nullptr || decode_author(change.author).verb.starts_with("delete"))
-        return plan_undelete(request, past, object);
+      COX_ASSIGN_OR_RETURN(const PastObject object, object_of_own_change(request, past, change));
+      if (is_by_deletion(change)) return plan_undelete(request, past, object);
       archive::Query query = object.query;
       query.after = upto;
       query.upto = change.revision;
@@ -251,12 +258,19 @@ Endpoint make_undo() {
   return {
       .name = "undo",
       .help = "Plans the request that takes back the last change of an object by a user. It changes nothing.",
-      .parameters =
-          {text_parameter("kind", "The kind of the object."), text_parameter("namespace", "Its namespace."),
-           text_parameter("name", "Its name. Without it, the caller's own last change is chosen."),
-           text_parameter("at", "Takes back all changes by users after this revision, age or time."),
-           number_parameter("revision", "Takes back only the change with this revision.", 0, INT64_MAX),
-           secret_values_parameter()},
+      .parameters = {text_parameter("kind", "The kind of the object."),
+                     text_parameter("namespace", "Its namespace."),
+                     text_parameter("name", "Its name. Without it, the caller's own last change is chosen."),
+                     text_parameter("at",
+                                    "Takes back all changes by users after this revision, age or time."),
+                     number_parameter(
+                         "revision",
+                         "Takes back only the change with this revision, or with `at`, the changes up to it.",
+                         0, INT64_MAX),
+                     flag_parameter("ofCommand",
+                                    "The change is part of a command. If it is the object's creation, the "
+                                    "plan deletes the object."),
+                     secret_values_parameter()},
       .answer = answer_undo,
       .reads_history = true};
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/json/paths.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/insight/endpoint.h"
@@ -96,6 +97,16 @@ class CallersObjects : public why::Source {
                      return false;
                    });
     return found;
+  }
+
+  std::optional<pki::ServerCertificate> read_certificate(const std::string& ns,
+                                                         const std::string& secret) override {
+    const Kind& secrets = *reader_.kind_of("v1", "Secret");
+    const store::EntryPtr entry =
+        reader_.may_read(secrets, ns, secret) ? reader_.unfiltered_get(secrets, ns, secret) : nullptr;
+    if (entry == nullptr) return std::nullopt;
+    return pki::read_server_certificate(
+        base64_decode(object_of(*entry).get_string_path({"data", "tls.crt"})).value_or(""));
   }
 
   bool is_out_of_time() override { return reader_.is_out_of_time(); }

@@ -1,10 +1,12 @@
 // pods/log: streams a container's log from its kubelet, with back-pressure. The HTTP client blocks, so each
 // open log takes a thread. The number of these threads is limited.
+#include "libs/api/meta/names.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
 #include "libs/http/blocking_stream.h"
 #include "libs/http/client.h"
 #include "libs/http/pauses.h"
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/pod_on_node.h"
@@ -95,15 +97,42 @@ void pump_log(const std::shared_ptr<LogStream>& stream) {
   end_stream(call);
 }
 
+struct LogPlace {
+  std::string node_name;  // "": the pod is not scheduled
+  std::string target;
+};
+
+api::ApiResult<LogPlace> place_of_log(const Call& call) {
+  COX_ASSIGN_OR_RETURN(const json::Value pod, read_pod(call));
+  COX_ASSIGN_OR_RETURN(const std::string container, choose_container(call, pod));
+  return LogPlace{pod.get_string_path({"spec", "nodeName"}), log_target(call, container)};
+}
+
+// The client has the pod's uid and node from /insight/v1/deleted-pods (decision 0127).
+api::ApiResult<LogPlace> place_of_kept_log(const Call& call) {
+  const auto given = [&](const char* key) { return std::string(call.request().query_value(key)); };
+  for (const char* key : {"node", "container"}) {
+    if (!api::check_dns1123_subdomain(given(key)).empty())
+      return api::bad_request("`deletedUID` needs the names of the `node` and the `container`");
+  }
+  const Result<store::EntryPtr> home = call.core.store.get("/registry/core/namespaces/" + call.info.ns);
+  if (!home.ok()) return status_of_read_error(home.error(), {"", "namespaces"}, call.info.ns);
+  COX_ASSIGN_OR_RETURN(const json::Value ns, decode_stored(**home));
+  std::int64_t created_ms = 0;
+  parse_rfc3339(ns.get_string_path({"metadata", "creationTimestamp"}), &created_ms);
+  std::string target = log_target(call, given("container"));
+  target += std::string(target.contains('?') ? "&" : "?") + "deletedUID=" + url_encode(given("deletedUID")) +
+            "&namespaceCreated=" + std::to_string(created_ms / 1000);
+  return LogPlace{given("node"), std::move(target)};
+}
+
 void handle(const CallPtr& call) {
   if (const auto valid = check_log_options(*call); !valid.ok()) return respond_status(call, valid.error());
-  const api::ApiResult<json::Value> pod = read_pod(*call);
-  if (!pod.ok()) return respond_status(call, pod.error());
-  api::ApiResult<std::string> container = choose_container(*call, *pod);
-  if (!container.ok()) return respond_status(call, container.error());
-  const std::string node_name = pod->get_string_path({"spec", "nodeName"});
-  if (node_name.empty()) return respond_raw(call, {.status = 204});  // the pod is not scheduled
-  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, node_name);
+  const api::ApiResult<LogPlace> log =
+      call->request().query_value("deletedUID").empty() ? place_of_log(*call) : place_of_kept_log(*call);
+  if (!log.ok()) return respond_status(call, log.error());
+  if (log->node_name.empty()) return respond_raw(call, {.status = 204});
+  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, log->node_name);
   if (!kubelet.ok()) return respond_status(call, kubelet.error());
   UserPlaces::Place place = take_place_for_stream(*call);
   if (place == nullptr)
@@ -112,7 +141,7 @@ void handle(const CallPtr& call) {
   auto stream = std::make_shared<LogStream>(call);
   stream->place = std::move(place);
   stream->options = std::move(*kubelet);
-  stream->target = log_target(*call, *container);
+  stream->target = log->target;
   stream->follow = query_bool(call->request(), "follow");
   stream->watch_client();
   call->core.log_threads.run(

@@ -1,4 +1,4 @@
-#include "services/ingress/certificate.h"
+#include "libs/common/pki/validity.h"
 
 #include <catch2/catch.hpp>
 
@@ -18,7 +18,6 @@ TEST_CASE("a certificate is due for renewal only near its end") {
                          {-5, -1, true}}) {
     const std::int64_t end_ms = kNowMs + row.days_left * kDayMs;
     INFO(row.days_left << " of " << row.lifetime_days << " days are left");
-    CHECK(coxswain::ingress::is_due_for_renewal({end_ms - row.lifetime_days * kDayMs, end_ms}, kNowMs) ==
-          row.is_due);
+    CHECK(coxswain::pki::ends_soon({end_ms - row.lifetime_days * kDayMs, end_ms}, kNowMs) == row.is_due);
   }
 }

@@ -1,0 +1,85 @@
+// last-command: the objects that the caller's last run of kubectl or coxctl has written (decision 0126).
+#include <algorithm>
+#include <ranges>
+
+#include "libs/registry/history/author.h"
+#include "libs/registry/insight/own_changes.h"
+
+namespace coxswain::registry::insight {
+namespace {
+
+constexpr std::size_t kMostObjects = 1'000;
+// The search ends at a longer pause between two writes. `apply` waits at most 30 s for a new kind.
+constexpr std::int64_t kLongestPauseMs = 60'000;
+
+struct Written {
+  archive::Change first, last;
+};
+
+// The api-server creates this object in the same write as its namespace.
+bool is_default_account(std::string_view key) {
+  return key.starts_with("/registry/core/serviceaccounts/") && key.ends_with("/default");
+}
+
+// Returns the writes of the last command, by key.
+api::ApiResult<TextMap<Written>> writes_of_last_command(const Request& request, Past& past) {
+  TextMap<Written> written;
+  std::string command_id;
+  store::Revision upto = INT64_MAX;
+  for (std::int64_t since_ms = INT64_MIN;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<archive::Change> write, own_write(request, past, upto, since_ms));
+    if (request.reader.is_out_of_time() || (!write.empty() && written.size() >= kMostObjects)) {
+      request.reader.note_cut();
+      return written;
+    }
+    if (write.empty()) return written;
+    const Author author = decode_author(write[0].author);
+    if (upto == INT64_MAX) command_id = author.command_id;
+    upto = write[0].revision - 1;
+    if (author.command_id != command_id) continue;
+    since_ms = write[0].unix_ms - kLongestPauseMs;
+    // An evicted pod is replaced by its controller.
+    for (const archive::Change& change : write) {
+      if (author.subresource == "eviction") break;
+      written.try_emplace(std::string(change.key()), Written{.last = change}).first->second.first = change;
+    }
+    if (command_id.empty()) return written;
+  }
+}
+
+api::ApiResult<json::Value> answer_last_command(const Request& request) {
+  COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
+  COX_RETURN_IF_ERROR(check_may_search(request));
+  COX_ASSIGN_OR_RETURN(const TextMap<Written> written, writes_of_last_command(request, past));
+  json::Array objects;
+  std::size_t hidden = 0;
+  for (const Written& one : written | std::views::values) {
+    const bool is_created = one.first.before == nullptr, is_deleted = is_by_deletion(one.last);
+    if (is_created && (is_deleted || is_default_account(one.first.key()))) continue;
+    const api::ApiResult<PastObject> object = object_of_own_change(request, past, one.first);
+    hidden += !object.ok();
+    if (!object.ok()) continue;
+    objects.push_back(json::Value::object({{"object", reference_to(*object->kind, object->ns, object->name)},
+                                           {"type", is_created   ? "created"
+                                                    : is_deleted ? "deleted"
+                                                                 : "updated"},
+                                           {"firstRevision", one.first.revision},
+                                           {"lastRevision", one.last.revision}}));
+  }
+  std::ranges::stable_sort(objects, {}, [](const json::Value& one) { return one.get_int("firstRevision"); });
+  json::Value answer = json::Value::object({{"objects", std::move(objects)}, {"hidden", hidden}});
+  past.add_coverage(answer);
+  return answer;
+}
+
+}  // namespace
+
+Endpoint make_last_command() {
+  return {.name = "last-command",
+          .help = "Lists the objects that the caller's last run of kubectl or coxctl has written.",
+          .parameters = {text_parameter("namespace", "Considers only the writes in this namespace.")},
+          .answer = answer_last_command,
+          .reads_history = true};
+}
+
+}  // namespace coxswain::registry::insight
