@@ -228,7 +228,7 @@ def test_why_reports_an_expired_certificate(c):
     # `openssl req` refuses to make a certificate that has ended already.
     expired = subprocess.run(["openssl", "x509", "-in", c.home / "ingress.crt", "-signkey", c.home / "ingress.key", "-days", "-1"],
                              check=True, capture_output=True, text=True).stdout
-    check("CertificateExpired" not in reasons(), "a valid certificate")
+    check(not any("Certificate" in reason for reason in reasons() if reason != "CertificateExpiresSoon"), f"a valid certificate: {reasons()}")
     create(c, NS, "v1", "Secret", "tls", type="kubernetes.io/tls", stringData={"tls.crt": expired, "tls.key": (c.home / "ingress.key").read_text()})
     check("CertificateExpired" in reasons(), "why names the expiry")
     wait_until("an event reports it", 40, lambda: c.get("events", "-n", NS, "--field-selector=reason=CertificateExpired")["items"])

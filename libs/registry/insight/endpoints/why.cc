@@ -102,8 +102,9 @@ class CallersObjects : public why::Source {
   std::optional<pki::ServerCertificate> read_certificate(const std::string& ns,
                                                          const std::string& secret) override {
     const Kind& secrets = *reader_.kind_of("v1", "Secret");
+    if (!reader_.may_read(secrets, ns, secret)) return std::nullopt;
     const store::EntryPtr entry =
-        reader_.may_read(secrets, ns, secret) ? reader_.unfiltered_get(secrets, ns, secret) : nullptr;
+        reader_.unfiltered_call().core.store.get(object_key(*secrets.resource, ns, secret)).value_or(nullptr);
     if (entry == nullptr) return std::nullopt;
     return pki::read_server_certificate(
         base64_decode(object_of(*entry).get_string_path({"data", "tls.crt"})).value_or(""));
