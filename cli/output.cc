@@ -126,9 +126,12 @@ Result<void> Output::print_document(const json::Value& document) {
 Result<std::string> Output::text_of_list(json::Value list) const {
   if (render_) return render_(list);
   if (!columns_.empty()) return bad_format("this command prints no columns: choose another output format");
-  std::string names;
+  std::string names, kind = list.get_string("kind");
+  if (kind.ends_with("List")) kind.resize(kind.size() - 4);
   for (json::Value& object : list["items"].as_array()) {
-    names += object_label(object) + "\n";
+    json::Value named = json::Value::object({{"apiVersion", list.get_string("apiVersion")}, {"kind", kind}});
+    named["metadata"].set("name", object.get_string_path({"metadata", "name"}));
+    names += object_label(named) + "\n";
     if (json::Value* metadata = object.find("metadata"); metadata != nullptr && !options_.show_managed_fields)
       metadata->erase("managedFields");
   }

@@ -82,7 +82,9 @@ api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Val
   if (std::ranges::any_of(json::list_at(shown, "steps"),
                           [](const json::Value& step) { return step.get_bool("withheld"); }))
     query.emplace_back("secretValues", "true");
-  if (shown.get_bool("intoRecreated")) query.emplace_back("intoRecreated", "true");
+  for (const std::string_view flag : {"intoRecreated", "ofCommand"}) {
+    if (shown.get_bool(flag)) query.emplace_back(flag, "true");
+  }
   if (!undeletes && !changes.empty())
     add_revisions(query, changes.back().get_int("revision"), changes.front().get_int("revision"));
   COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, undeletes ? "undelete" : "undo", query));
@@ -231,27 +233,23 @@ int carry_out_undelete(const Session& session, const json::Value& plan) {
 // A status update between the plan and the patch makes the precondition fail, but leaves the plan as it is.
 int carry_out_undo(const Session& session, const json::Value& shown, json::Value plan) {
   constexpr int kMostTries = 10;
+  const bool deletes = plan.get_string("action") == "delete";
   for (int tries = 1; !json::list_at(plan, "steps").empty(); ++tries) {
     const auto answer = StepSender(session).send(json::list_at(plan, "steps")[0]);
-    if (answer.ok()) break;
+    // The garbage collector may have been quicker, if an earlier step has deleted the object's owner.
+    if (answer.ok() || (deletes && client::is_not_found(answer.error()))) break;
     if (!client::is_conflict(answer.error()) || tries == kMostTries) return fail(answer.error());
     auto renewed = renewed_plan(session, shown);
     if (!renewed.ok()) return fail(renewed.error());
     plan = *std::move(renewed);
   }
-  say(label_in_plan(plan) + " reverted\n");
+  say(label_in_plan(plan) + (deletes ? " deleted\n" : " reverted\n"));
   return 0;
 }
 
 int carry_out(const Session& session, const json::Value& shown, const json::Value& plan) {
-  const std::string action = plan.get_string("action");
-  if (action == "undelete") return carry_out_undelete(session, plan);
-  if (action == "undo") return carry_out_undo(session, shown, plan);
-  const auto answer = StepSender(session).send(json::list_at(plan, "steps")[0]);
-  // The garbage collector may have been quicker, if an earlier step has deleted the object's owner.
-  if (!answer.ok() && !client::is_not_found(answer.error())) return fail(answer.error());
-  say(label_in_plan(plan) + " deleted\n");
-  return 0;
+  return plan.get_string("action") == "undelete" ? carry_out_undelete(session, plan)
+                                                 : carry_out_undo(session, shown, plan);
 }
 
 struct Proposal {
@@ -259,30 +257,40 @@ struct Proposal {
   std::vector<std::string> problems;  // why objects have no plan
 };
 
-// `objects` are those of /insight/v1/last-command.
+// `written` is one of the objects of /insight/v1/last-command.
+api::ApiResult<json::Value> plan_for_object(const Session& session, const json::Value& written) {
+  const std::string type = written.get_string("type");
+  const std::int64_t first = written.get_int("firstRevision"), last = written.get_int("lastRevision");
+  const std::string advice = ". `coxctl history " + label_in_plan(written) + "` shows its versions";
+  if (type == "replaced") return own_error("the command has deleted it and created it again" + advice);
+  InsightQuery query = query_of_reference(member_or_null(written, "object"));
+  if (type != "deleted") {
+    add_revisions(query, first, type == "created" ? first : last);
+    query.emplace_back("ofCommand", "true");
+    return ask_insight(session, "undo", query);
+  }
+  COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, "undelete", query));
+  for (const json::Value& deletion : json::list_at(plan, "changes")) {
+    if (deletion.get_int("revision") > last)
+      return own_error("it was created again later, and then deleted by " + user_of_change(deletion) +
+                       advice);
+  }
+  return plan;
+}
+
 Proposal plans_for_objects(const Session& session, json::Array objects) {
   // What others need comes back first, and what the command has created goes last, the newest first.
-  std::ranges::stable_sort(objects, {}, [](const json::Value& one) {
+  std::ranges::stable_sort(objects, {}, [](const json::Value& one) -> std::pair<int, std::int64_t> {
     const std::string type = one.get_string("type"), kind = one.get_string_path({"object", "kind"});
-    const bool is_home = kind == "Namespace" || kind == "CustomResourceDefinition";
-    return type == "created" ? std::pair(3, -one.get_int("firstRevision"))
-                             : std::pair(type == "updated" ? 2
-                                         : is_home         ? 0
-                                                           : 1,
-                                         std::int64_t{0});
+    if (type == "created") return {3, -one.get_int("firstRevision")};
+    if (type != "deleted") return {2, 0};
+    return {kind == "Namespace" || kind == "CustomResourceDefinition" ? 0 : 1, 0};
   });
   Proposal proposal;
   std::set<std::string> revived;
   for (const json::Value& one : objects) {
-    const std::string type = one.get_string("type");
     if (revived.contains(label_in_plan(one))) continue;
-    InsightQuery query = query_of_reference(member_or_null(one, "object"));
-    if (type != "deleted") {
-      const std::int64_t first = one.get_int("firstRevision");
-      add_revisions(query, first, type == "created" ? first : one.get_int("lastRevision"));
-      query.emplace_back("ofCommand", "true");
-    }
-    auto plan = ask_insight(session, type == "deleted" ? "undelete" : "undo", query);
+    auto plan = plan_for_object(session, one);
     if (!plan.ok()) {
       proposal.problems.push_back(label_in_plan(one) + ": " + plan.error().message);
       continue;
@@ -372,19 +380,22 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
   return 0;
 }
 
-std::optional<int> undo_last_command(const Session& session, const InsightQuery& query,
-                                     const UndoOptions& options) {
-  const auto command = ask_insight(session, "last-command", query);
-  if (!command.ok()) return std::nullopt;  // the endpoint `undo` reports the same problem, or is enough
-  const json::Array& objects = json::list_at(*command, "objects");
-  const bool has_others = command->get_int("hidden") > 0 || command->get_bool("cut");
-  if (objects.empty() || (objects.size() == 1 && objects[0].get_string("type") != "created" && !has_others &&
-                          objects[0].get_int("firstRevision") == objects[0].get_int("lastRevision")))
-    return std::nullopt;
+int undo_last_command(const Session& session, const UndoOptions& options) {
   if (!options.output.empty() && !options.dry_run) return fail_usage("-o prints the plan: add --dry-run");
+  const InsightQuery query = {{"namespace", session.ns_is_given ? session.ns : ""}};
+  const auto command = ask_insight(session, "last-command", query);
+  // An earlier api-server can only take back the last write.
+  if (!command.ok() && client::is_not_found(command.error()))
+    return run_undo_plan(session, "undo", query, options);
+  if (!command.ok()) return fail(command.error());
+  const json::Array& objects = json::list_at(*command, "objects");
+  if (objects.empty() && command->get_int("hidden") == 0 && !command->get_bool("cut"))
+    return fail(own_error(
+        "no change of your last command can be taken back: name an object, or look at `coxctl history`"));
   Proposal proposal = plans_for_objects(session, objects);
   if (command->get_int("hidden") > 0)
-    proposal.problems.push_back("the command also wrote objects that you may not read");
+    proposal.problems.push_back(
+        "your last command has written objects whose history you may not read: ask an administrator");
   if (command->get_bool("cut") || !json::list_at(*command, "gaps").empty())
     proposal.problems.push_back("the command may have written more objects: look at `coxctl history`");
   if (options.output.empty()) return offer_plans(session, proposal, options);

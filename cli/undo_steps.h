@@ -19,9 +19,7 @@ std::vector<Argument> undo_arguments(UndoOptions& options, std::string target);
 int run_undo_plan(const Session& session, std::string_view endpoint, const InsightQuery& query,
                   const UndoOptions& options);
 
-// Takes back all writes of the user's last command, and returns the exit code. Returns nothing if that is a
-// single change or deletion, which the endpoint `undo` plans.
-std::optional<int> undo_last_command(const Session& session, const InsightQuery& query,
-                                     const UndoOptions& options);
+// Takes back all writes of the user's last command. Returns the exit code.
+int undo_last_command(const Session& session, const UndoOptions& options);
 
 }  // namespace coxswain::cli

@@ -24,7 +24,7 @@ int print_deleted_pod(const Session& session, const json::Value& deletion, std::
   query.follow = false;
   query.deleted_uid = pod.get_string_path({"metadata", "uid"});
   query.node = pod.get_string_path({"spec", "nodeName"});
-  const std::string news = printable_line("pod/" + name + " is gone since " + time_of_change(deletion));
+  const std::string news = printable_line("pod/" + name + " was deleted at " + time_of_change(deletion));
   int printed = 0;
   for (const std::string& container : choice->names) {
     const LogSource source{options.ns, name, container};

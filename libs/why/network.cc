@@ -311,13 +311,9 @@ void check_certificate(Inquiry& q, const Value& ingress, const Value& tls) {
           .because(certificate->dns_names.empty() ? "It has no DNS name."
                                                   : "It is for " + listed(certificate->dns_names) + ".")
           .because(certificate->issuer.empty() ? "" : "Its issuer is " + certificate->issuer + ".");
-    const std::string create = command({"create", "secret", "tls", secret, "--cert=tls.crt", "--key=tls.key",
-                                        "--dry-run=client", "--output=yaml"},
-                                       ns_of(ingress));
     finding.step(
         "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
-        "failed.",
-        create.empty() || secret.starts_with('-') ? "" : create + " | coxctl replace -f -");
+        "failed.");
   };
   if (!certificate) return add(Level::kCause, "InvalidCertificate", "is not in the PEM format");
   if (certificate->validity.end_unix_ms <= q.now_ms)

@@ -195,9 +195,6 @@ def test_down_keeps_the_cluster_and_down_v_does_not(c):
 
 
 def test_the_packaged_images_run(c):
-    if "COXSWAIN_COMPOSE" not in os.environ:
-        print("        left to the long test compose_plugin, because it is slow")
-        return
     home = c.home
     version = re.search(r"coxswain/node:([\d.]+)", (ROOT / "docker/compose.yaml").read_text())[1]
     images = [f"coxswain/{name}:{version}" for name in ("coxswain", "node")]

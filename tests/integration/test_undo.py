@@ -146,6 +146,57 @@ def test_undo_takes_back_a_whole_command(s):
     equal(state(), {**second, "newer": "3"}, "that object stays")
 
 
+def test_undo_destroys_no_work_of_others(s):
+    def send(method, path, body=None, command="", user=None):
+        headers = {"Kubectl-Session": command, **({"Impersonate-User": user} if user else {}),
+                   **({"Content-Type": "application/merge-patch+json"} if method == "PATCH" else {})}
+        answer = s.call(method, path, body, headers=headers)
+        check(answer.status < 300, f"{method} {path}: {answer.body}")
+    maps = CORE + "/configmaps"
+    history(s, "web")
+    grant(s, "jane", "default", ["configmaps", "pods", "persistentvolumeclaims"], ["get", "patch", "create", "delete"])
+
+    coxctl(s, "create", "configmap", "a")
+    code, said = on_terminal(s, "y", "undo", meanwhile=lambda: send("PATCH", maps + "/a", {"data": {"jane": "1"}}, user="jane"))
+    check(code == 1 and get(s, maps + "/a"), f"a change during the question keeps the object: {said}")
+
+    for command, key, user in (("1", "x", None), ("", "y", "jane"), ("1", "z", None)):
+        send("PATCH", maps + "/a", {"data": {key: "1"}}, command, user)
+    coxctl(s, "undo", "-y")
+    equal(get(s, maps + "/a")["data"], {"jane": "1", "y": "1"}, "a change between two writes of the command stays")
+
+    coxctl(s, "delete", "cm", "a")
+    send("POST", maps, {"metadata": {"name": "a"}}, user="jane")
+    send("DELETE", maps + "/a", user="jane")
+    coxctl(s, "undo", "-y", code=1)
+    equal(get(s, maps + "/a"), None, "another user's version")
+
+    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1"}}}
+    for kind, name, spec, why in (("persistentvolumeclaims", "data", claim, "may hold data"), ("pods", "adopted", POD, "is older")):
+        make(s, kind, "default", name, spec=spec)
+        coxctl(s, "create", "configmap", name)
+        send("PATCH", f"{CORE}/{kind}/{name}", {"metadata": owned_by(get(s, f"{maps}/{name}"))}, user="jane")
+        check(why in coxctl(s, "undo", "--dry-run"), f"the plan names a dependent that {why}")
+        coxctl(s, "undo", "-y", code=1)
+
+    send("PATCH", maps + "/data", {"data": {"drained": "1"}}, "2")
+    send("POST", CORE + "/pods/adopted/eviction", {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "adopted"}}, "2")
+    equal([plan["object"]["name"] for plan in json.loads(coxctl(s, "undo", "--dry-run", "-o", "json"))["plans"]], ["data"], "an eviction is not taken back")
+    send("POST", maps, {"metadata": {"name": "brief"}}, "3")
+    send("DELETE", maps + "/brief", None, "3")
+    check("no change" in coxctl(s, "undo", "-y", code=1), "an object that the command has created and deleted stays away")
+    send("DELETE", maps + "/adopted", None, "4")
+    send("POST", maps, {"metadata": {"name": "adopted"}}, "4")
+    check("created it again" in coxctl(s, "undo", "--dry-run"), "a replaced object")
+
+
+def test_the_log_of_a_deleted_pod_tells_nothing_about_nodes(s):
+    add_node(s, "n", "2")
+    patch(s, "/api/v1/nodes/n/status", {"status": {"addresses": [{"type": "InternalIP", "address": "127.0.0.77"}], "daemonEndpoints": {"kubeletEndpoint": {"Port": 1}}}})
+    present, missing = (s.call("GET", f"{CORE}/pods/p/log?deletedUID=u&container=c&node={node}") for node in ("n", "absent"))
+    equal((present.status, present.body), (400, missing.body), "the answer for a node that exists")
+
+
 def test_a_command_is_told_by_its_id(s):
     def written(user=None):
         return [(one["type"], one["object"]["name"]) for one in ask(s, "last-command", user)["objects"]]

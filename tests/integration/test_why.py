@@ -261,5 +261,17 @@ Effect: The Service web has no endpoints, because none of its pods is ready.
 """, "the namespace")
 
 
+def test_the_certificate_of_an_ingress_is_read(s):
+    def said(host, *flags):
+        patch(s, "/apis/networking.k8s.io/v1/namespaces/default/ingresses/i", {"spec": {"tls": [{"secretName": "t", "hosts": [host]}]}})
+        return shell(s, f"coxctl why ingress/i {' '.join(flags)} || true")
+    shell(s, "cd && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=Signer -addext subjectAltName=DNS:a.test -keyout k -out c"
+             " && coxctl create secret tls t --cert c --key k && coxctl create ingress i --rule a.test/=web:80"
+             " && coxctl create role r --verb get --resource ingresses && coxctl create rolebinding r --role r --user bob")
+    check("certificate" not in said("a.test"), "a valid certificate")
+    check(all(part in said("b.test") for part in ("is not for b.test", "It is for a.test", "Its issuer is Signer")), "a certificate for another host")
+    check("Signer" not in said("b.test", "--as=bob"), "a caller that may not read the Secret")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -16,7 +16,7 @@ struct Author {
   std::string_view subresource;
   std::string_view field_manager;  // the client chooses this part and the next ones
   std::string_view user_agent;
-  std::string_view command_id;  // the same for all requests of one run of kubectl or coxctl
+  std::string_view command_id;  // the same for all writes of one run of kubectl or coxctl
 };
 
 std::string encode_author(const Call& call);

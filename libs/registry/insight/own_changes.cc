@@ -4,6 +4,7 @@
 
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/history/author.h"
+#include "libs/registry/insight/reversal.h"
 
 namespace coxswain::registry::insight {
 
@@ -18,14 +19,15 @@ api::ApiResult<std::vector<archive::Change>> own_write(const Request& request, P
   const std::string ns = request.query.text("namespace");
   archive::Query query{.prefix = "/registry/", .upto = upto, .since_ms = since_unix_ms, .with_values = false};
   query.wanted = [&ns](std::string_view key, archive::ChangeType) {
-    if (key.starts_with("/registry/core/events/") || key.starts_with("/registry/coordination.k8s.io/"))
-      return false;
+    if (key.starts_with("/registry/core/events/")) return false;
     return ns.empty() || (std::ranges::count(key, '/') == 5 && split_key(key).ns == ns);
   };
   std::vector<archive::Change> found;
   COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
     if (!found.empty() && change.revision != found[0].revision) return false;
     const Author author = decode_author(change.author);
+    // Programs renew their Leases all the time.
+    if (author.command_id.empty() && change.key().starts_with("/registry/coordination.k8s.io/")) return true;
     if (author.user == request.reader.user().name && author.subresource != "status") found.push_back(change);
     return true;
   }));
@@ -60,6 +62,16 @@ api::ApiResult<PastObject> object_of_own_change(const Request& request, Past& pa
   return api::Status(
       409, "Conflict",
       "the kind of your last change is no longer defined: look at `coxctl history --deleted -A`");
+}
+
+bool is_by_user(const archive::Change& change) {
+  const Author author = decode_author(change.author);
+  return author.subresource != "status" && !is_controller_user(author.user);
+}
+
+bool is_same_command(std::string_view author, std::string_view other) {
+  const Author a = decode_author(author), b = decode_author(other);
+  return a.user == b.user && a.command_id == b.command_id;
 }
 
 bool is_by_deletion(const archive::Change& change) {

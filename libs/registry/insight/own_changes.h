@@ -18,6 +18,12 @@ api::ApiResult<std::vector<archive::Change>> own_write(const Request& request, P
 api::ApiResult<PastObject> object_of_own_change(const Request& request, Past& past,
                                                 const archive::Change& change);
 
+// Whether a user has made this change, and not a controller or a write of the status.
+bool is_by_user(const archive::Change& change);
+
+// Compares the user and the command ID of two encoded authors.
+bool is_same_command(std::string_view author, std::string_view other);
+
 // Whether the request behind this change was a deletion. A finalizer may have kept the object.
 bool is_by_deletion(const archive::Change& change);
 

@@ -378,14 +378,4 @@ json::Value step_for(const json::Value& object, const std::string& plural, std::
        {"contentType", creates ? "application/json" : "application/merge-patch+json"}});
 }
 
-json::Value step_to_delete(const json::Value& object, const std::string& plural) {
-  json::Value step = step_for(object, plural, "patch");
-  step.set("method", "DELETE");
-  step.set("contentType", "application/json");
-  step.set("body",
-           json::Value::object({{"propagationPolicy", "Background"},
-                                {"preconditions", json::Value::object({{"uid", meta_of(object, "uid")}})}}));
-  return step;
-}
-
 }  // namespace coxswain::registry::insight

@@ -38,7 +38,4 @@ bool is_recreated_by_owner(const json::Value& object);
 // Returns a step without a body. `action` is "create" or "patch".
 json::Value step_for(const json::Value& object, const std::string& plural, std::string_view action);
 
-// Returns a step that deletes this object, but no later one of the same name.
-json::Value step_to_delete(const json::Value& object, const std::string& plural);
-
 }  // namespace coxswain::registry::insight

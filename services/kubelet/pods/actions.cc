@@ -534,9 +534,8 @@ bool PodActions::remove_container(PodEntry& entry, const Action& action) {
   const auto* known = entry.observed.find(action.id);
   // An evicted pod loses its containers before it is deleted.
   const bool goes_with_pod = entry.forgetting || entry.memory.files_go || is_over(entry.pod->status);
-  if (goes_with_pod && known && known->started_ms > 0 && known == entry.observed.latest(action.container) &&
-      !entry.removals.contains(action.id))
-    logs_.keep(*entry.pod, *known);
+  if (goes_with_pod && known && known->started_ms > 0 && known == entry.observed.latest(action.container))
+    logs_.keep(*entry.pod, *known, entry.log_reading_ms);
   auto removed = known ? remove(runtime_, *known) : Result<void>();
   if (!removed.ok()) {
     removal_failed(entry, action.id, removed.error());

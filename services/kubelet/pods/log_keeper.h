@@ -15,8 +15,8 @@ class LogKeeper {
  public:
   LogKeeper(Runtime& runtime, const Clock& clock) : runtime_(runtime), clock_(clock) {}
 
-  // Does nothing if the log cannot be read quickly, because the deletion of the pod waits meanwhile.
-  void keep(const v1::Pod& pod, const ObservedContainer& container);
+  // The removal of the pod waits meanwhile, so its logs share a time limit, which `spent_ms` counts.
+  void keep(const v1::Pod& pod, const ObservedContainer& container, std::int64_t& spent_ms);
   void expire();
   // Returns null if there is no such log.
   std::shared_ptr<const KeptLog> find(const std::string& ns, std::string_view pod, std::string_view pod_uid,

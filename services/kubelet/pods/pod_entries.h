@@ -64,6 +64,7 @@ struct PodEntry {
   // point to another image by the time the container starts.
   std::map<std::string, std::string> image_ids;
   std::map<std::string, Removal> removals;  // failed removals, by container id
+  std::int64_t log_reading_ms = 0;          // see LogKeeper::keep()
   bool forgetting = false;                  // containers are being removed: no more statuses
   bool keeps_status = false;                // like `forgetting`, until the API has the final status
   bool watching = false;

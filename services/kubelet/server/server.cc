@@ -284,10 +284,7 @@ class ServerImpl : public KubeletServer {
                      const std::string& container, const LogQuery& query) {
     const auto log = pods_.logs_of_deleted_pods().find(ns, pod, query.deleted_uid, container);
     if (log == nullptr || log->pod_created_unix_s < query.namespace_created_unix_s)
-      return answer(
-          exchange, 400,
-          "the node does not have this log. It keeps the logs of deleted pods for a day, as far as they fit "
-          "into 16 MiB, and until its kubelet restarts\n");
+      return answer(exchange, 400, "this node does not have the log of that deleted pod\n");
     std::string text =
         select_lines(log->text, query.options.tail, query.options.since_unix_s, query.options.timestamps);
     if (query.limit_bytes >= 0 && query.limit_bytes < std::ssize(text))

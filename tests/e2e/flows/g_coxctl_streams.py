@@ -239,7 +239,7 @@ def test_port_forward_and_logs_follow_the_pods(c):
         os.write(forward.keys, b"\x03")
         forward.ends_with(0)
     with Running(c, "logs", "deploy/web", "-f") as logs:
-        logs.shows(rf"(?s)pod/{old} is gone since .*starting {old}.*stopping.*starting {new}")
+        logs.shows(rf"(?s)pod/{old} was deleted at .*starting {old}.*stopping.*starting {new}")
     with Running(c, "logs", old) as logs:
         logs.shows("Add --deleted")
     with Running(c, "logs", old, "--deleted", "--tail=1") as logs:

@@ -14,7 +14,14 @@ constexpr std::int64_t kLongestPauseMs = 60'000;
 
 struct Written {
   archive::Change first, last;
+  bool has_creation = false;
 };
+
+std::string_view type_of(const Written& one) {
+  if (one.first.before == nullptr) return "created";
+  if (one.has_creation) return "replaced";
+  return is_by_deletion(one.last) ? "deleted" : "updated";
+}
 
 // The api-server creates this object in the same write as its namespace.
 bool is_default_account(std::string_view key) {
@@ -41,7 +48,9 @@ api::ApiResult<TextMap<Written>> writes_of_last_command(const Request& request, 
     // An evicted pod is replaced by its controller.
     for (const archive::Change& change : write) {
       if (author.subresource == "eviction") break;
-      written.try_emplace(std::string(change.key()), Written{.last = change}).first->second.first = change;
+      Written& one = written.try_emplace(std::string(change.key()), Written{.last = change}).first->second;
+      one.first = change;
+      one.has_creation |= change.before == nullptr;
     }
     if (command_id.empty()) return written;
   }
@@ -54,15 +63,13 @@ api::ApiResult<json::Value> answer_last_command(const Request& request) {
   json::Array objects;
   std::size_t hidden = 0;
   for (const Written& one : written | std::views::values) {
-    const bool is_created = one.first.before == nullptr, is_deleted = is_by_deletion(one.last);
-    if (is_created && (is_deleted || is_default_account(one.first.key()))) continue;
+    if (one.first.before == nullptr && (is_by_deletion(one.last) || is_default_account(one.first.key())))
+      continue;
     const api::ApiResult<PastObject> object = object_of_own_change(request, past, one.first);
     hidden += !object.ok();
     if (!object.ok()) continue;
     objects.push_back(json::Value::object({{"object", reference_to(*object->kind, object->ns, object->name)},
-                                           {"type", is_created   ? "created"
-                                                    : is_deleted ? "deleted"
-                                                                 : "updated"},
+                                           {"type", type_of(one)},
                                            {"firstRevision", one.first.revision},
                                            {"lastRevision", one.last.revision}}));
   }

@@ -5,6 +5,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/insight/own_changes.h"
+#include "libs/registry/insight/removal_plan.h"
 #include "libs/registry/insight/reversal.h"
 #include "libs/registry/insight/revival.h"
 #include "libs/registry/insight/undo_plans.h"
@@ -15,11 +16,6 @@ namespace {
 constexpr std::size_t kMostUndoneChanges = 200, kMostUndoneFields = 200;
 
 api::Status nothing_to_undo(const std::string& why) { return api::Status(409, "Conflict", why); }
-
-bool is_by_user(const archive::Change& change) {
-  const Author author = decode_author(change.author);
-  return author.subresource != "status" && !is_controller_user(author.user);
-}
 
 // Takes back changes of one object, the newest first.
 class Undoing {
@@ -33,6 +29,8 @@ class Undoing {
   // Returns false if the change has touched nothing that undo changes.
   api::ApiResult<bool> add(const archive::Change& change) {
     const std::string label = label_of(object_);
+    if (is_part_ && !author_of_newest_) author_of_newest_ = change.author;
+    if (is_part_ && !is_same_command(*author_of_newest_, change.author)) return false;
     if (change.revision <= current_->create_revision && change.before != nullptr)
       return nothing_to_undo(label + " was deleted and created again since then: `coxctl history " + label +
                              "` shows the old versions");
@@ -83,6 +81,7 @@ class Undoing {
     conflicts.resize(std::min(conflicts.size(), kMostUndoneFields));
     return json::Value::object({{"object", reference_to(*object_.kind, object_.ns, object_.name)},
                                 {"action", "undo"},
+                                {"ofCommand", is_part_},
                                 {"changes", changes_},
                                 {"fields", fields},
                                 {"omittedFields", paths.size() - fields.size()},
@@ -106,6 +105,7 @@ class Undoing {
   const PastObject& object_;
   const store::EntryPtr current_;
   const bool is_part_;  // of a command that is taken back as a whole
+  std::optional<std::string> author_of_newest_;
   OldSecrets secrets_;
   const json::Value now_ = editable_part(object_of(*current_));
   json::Value wanted_ = now_;
@@ -145,52 +145,6 @@ api::ApiResult<json::Value> plan_undo(const Request& request, Past& past, const 
   return answer;
 }
 
-// An undelete could not bring back the data or the other objects that go with these.
-bool holds_data(const Kind& kind) {
-  constexpr std::string_view kKinds[] = {"namespaces", "persistentvolumeclaims", "persistentvolumes",
-                                         "customresourcedefinitions.apiextensions.k8s.io"};
-  return std::ranges::contains(kKinds, name_of_kind(kind));
-}
-
-// Plans the deletion of an object that a command has created.
-api::ApiResult<json::Value> plan_removal(const Request& request, Past& past, const PastObject& object,
-                                         const store::Entry& current) {
-  archive::Query query = object.query;
-  query.after = current.create_revision - 1;
-  query.newest_first = query.with_values = false;
-  std::optional<archive::Change> creation;
-  bool was_changed = false;
-  COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
-    if (!creation) creation = change;
-    const Author first = decode_author(creation->author), author = decode_author(change.author);
-    was_changed = is_by_user(change) && (author.user != first.user || author.command_id != first.command_id);
-    return !was_changed;
-  }));
-  if (request.reader.is_out_of_time() || !creation || creation->revision != current.create_revision)
-    return api::expired("the history does not have the creation of " + label_of(object) +
-                        ". To remove it, use `coxctl delete " + label_of(object) + "`");
-  const json::Value reference = reference_to(*object.kind, object.ns, object.name);
-  json::Array notes, steps;
-  if (holds_data(*object.kind)) {
-    notes.push_back(json::Value::object(
-        {{"object", reference},
-         {"text",
-          "stays, because it may hold data. `coxctl delete --preview` shows what would go with it"}}));
-  } else if (!was_changed) {
-    steps.push_back(step_to_delete(object_of(current), std::string(object.kind->resource->plural)));
-  }
-  const bool has_conflict = was_changed && notes.empty();
-  json::Value answer = json::Value::object(
-      {{"object", reference},
-       {"action", "delete"},
-       {"changes", json::Value::array({describe_change(*creation)})},
-       {"conflicts", has_conflict ? json::Value::array({"the object"}) : json::Value::array()},
-       {"notes", std::move(notes)},
-       {"steps", std::move(steps)}});
-  past.add_coverage(answer);
-  return answer;
-}
-
 api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
   archive::Query query = object.query;
@@ -199,7 +153,7 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   if (request.query.flag("ofCommand")) {
     COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
     if (current != nullptr && current->create_revision == only && only > query.after && at.empty())
-      return plan_removal(request, past, object, *current);
+      return plan_removal(request, past, object, current);
   }
   if (!at.empty()) {
     if (only != 0) query.upto = only;

@@ -49,6 +49,8 @@ std::string log_target(const Call& call, const std::string& container) {
   return target;
 }
 
+bool is_of_deleted_pod(const Call& call) { return !call.request().query_value("deletedUID").empty(); }
+
 // Shared between the thread that reads from the kubelet and the connection.
 struct LogStream : http::BlockingStream {
   explicit LogStream(CallPtr c) : BlockingStream(c->exchange), call(std::move(c)) {}
@@ -58,6 +60,15 @@ struct LogStream : http::BlockingStream {
   std::string target;
   bool follow = false;
 };
+
+// The client names the node of a deleted pod, so an error must not tell it anything about that node.
+void refuse_log(const CallPtr& call, const api::Status& status) {
+  if (!is_of_deleted_pod(*call) || status.code == 429) return respond_status(call, status);
+  respond_status(
+      call,
+      api::bad_request("the node cannot be reached, or does not have this log. It keeps the logs of deleted "
+                       "pods for a day, as far as they fit into 16 MiB, and until its kubelet restarts"));
+}
 
 void pump_log(const std::shared_ptr<LogStream>& stream) {
   const CallPtr& call = stream->call;
@@ -89,10 +100,10 @@ void pump_log(const std::shared_ptr<LogStream>& stream) {
     return;
   }
   if (!response.ok()) {
-    return respond_status(call, api::internal_error("Get \"" + stream->options.base_url + stream->target +
-                                                    "\": " + response.error().message));
+    return refuse_log(call, api::internal_error("Get \"" + stream->options.base_url + stream->target +
+                                                "\": " + response.error().message));
   }
-  if (response->status >= 300) return respond_status(call, refusal_of_kubelet(*call, *response));
+  if (response->status >= 300) return refuse_log(call, refusal_of_kubelet(*call, *response));
   begin();
   end_stream(call);
 }
@@ -129,11 +140,11 @@ api::ApiResult<LogPlace> place_of_kept_log(const Call& call) {
 void handle(const CallPtr& call) {
   if (const auto valid = check_log_options(*call); !valid.ok()) return respond_status(call, valid.error());
   const api::ApiResult<LogPlace> log =
-      call->request().query_value("deletedUID").empty() ? place_of_log(*call) : place_of_kept_log(*call);
+      is_of_deleted_pod(*call) ? place_of_kept_log(*call) : place_of_log(*call);
   if (!log.ok()) return respond_status(call, log.error());
   if (log->node_name.empty()) return respond_raw(call, {.status = 204});
   api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, log->node_name);
-  if (!kubelet.ok()) return respond_status(call, kubelet.error());
+  if (!kubelet.ok()) return refuse_log(call, kubelet.error());
   UserPlaces::Place place = take_place_for_stream(*call);
   if (place == nullptr)
     return respond_status(
