@@ -13,11 +13,19 @@ struct KustomizeOptions {
   std::string folder = ".";
   std::string output;
   std::string load_restrictor = "LoadRestrictionsRootOnly";
+  bool enables_helm = false, debugs_helm = false;
+  std::string helm_command = "helm", kube_version;
+  std::vector<std::string> api_versions;
 };
 
 int run_kustomize(const KustomizeOptions& options) {
   kustomize::Files files = kustomize::files_on_disk();
   files.restricted = options.load_restrictor != "LoadRestrictionsNone";
+  if (options.enables_helm) files.run_helm = std::bind_front(kustomize::run_helm, options.helm_command);
+  if (options.debugs_helm) files.chart_settings.set("debug", true);
+  if (!options.kube_version.empty()) files.chart_settings.set("kubeVersion", options.kube_version);
+  for (const std::string& version : options.api_versions)
+    files.chart_settings["apiVersions"].push_back(version);
   const auto objects = kustomize::build(options.folder, files);
   if (!objects.ok()) return fail(objects.error());
   std::string text;
@@ -45,16 +53,23 @@ Command kustomize_command() {
                      "The folder with the kustomization.yaml, or its URL in a Git repository",
                      {.show_default = true, .offer = Offer::kFiles}},
                     {"-o,--output", &o->output, "Write to this file", {.offer = Offer::kFiles}},
+                    {"--enable-helm", &o->enables_helm,
+                     "Let `helmCharts` run Helm, which may download charts into the folder"},
+                    {"--helm-command", &o->helm_command, "The program of Helm", {.show_default = true}},
+                    {"--helm-kube-version", &o->kube_version,
+                     "The version of Kubernetes that the charts see"},
+                    {"--helm-api-versions",
+                     &o->api_versions,
+                     "An API version that the charts see",
+                     {.one_value = true}},
+                    {"--helm-debug", &o->debugs_helm, "Run Helm with --debug"},
                     {"--load-restrictor",
                      &o->load_restrictor,
                      "Whether a kustomization may read files outside its folder",
                      {.show_default = true, .one_of = {"LoadRestrictionsRootOnly", "LoadRestrictionsNone"}}}},
       .run = [o](const GlobalOptions&) { return run_kustomize(*o); },
       .connects = false,
-      .kubectl_flags =
-          "--as-current-user --enable-alpha-plugins --enable-helm --env -e --helm-api-versions "
-          "--helm-command "
-          "--helm-debug --helm-kube-version --mount --network --network-name",
+      .kubectl_flags = "--as-current-user --enable-alpha-plugins --env -e --mount --network --network-name",
   };
 }
 

@@ -119,7 +119,9 @@ class Builder {
           folder +
           " must have exactly one of the files kustomization.yaml, kustomization.yml and Kustomization");
     open_.push_back(folder);
+    const std::string outer_namespace = chart_namespace_;
     Result<Value> fields = run(folder, names[0], as_component, bundle);
+    chart_namespace_ = outer_namespace;
     open_.pop_back();
     if (fields.ok() || std::exchange(error_has_place_, true)) return fields;
     return make_error(fields.error().code, folder + "/" + names[0] + ": " + fields.error().message);
@@ -240,6 +242,23 @@ class Builder {
     return merge_configuration(bundle.configuration, own.configuration);
   }
 
+  Result<void> add_charts(const std::string& folder, const Kustomization& k, Resources& resources) {
+    for (Value chart : json::list_at(k.fields, "helmCharts")) {
+      // Helm would write to the folders that the kustomization names.
+      if (!clone_.root.empty())
+        return make_error(
+            ErrorCode::kPermissionDenied,
+            "security: a downloaded kustomization may not run Helm: clone its repository yourself");
+      if (chart.get_string("namespace").empty()) chart.set("namespace", chart_namespace_);
+      COX_ASSIGN_OR_RETURN(const std::string text, render_chart(k, chart, folder, files_));
+      COX_RETURN_IF_ERROR(pay(text.size()));
+      const std::size_t first = resources.size();
+      COX_RETURN_IF_ERROR(add_objects(text, "the chart " + chart.get_string("name"), resources));
+      for (std::size_t i = first; i < resources.size(); ++i) resources[i].is_from_helm = true;
+    }
+    return {};
+  }
+
   // An entry is a path, or the YAML of transformers.
   Result<void> run_transformers(const std::string& folder, const Kustomization& k, Resources& resources) {
     for (const Value& entry : json::list_at(k.fields, "transformers")) {
@@ -278,12 +297,14 @@ class Builder {
     COX_RETURN_IF_ERROR(check_fields(k.fields));
     if (as_component && *as_component != (k.fields.get_string("kind") == "Component"))
       return wrong("a folder with `kind: Component` belongs in `components`, and any other in `resources`");
+    chart_namespace_ = k.fields.get_string("namespace", chart_namespace_);
     for (const char* field : {"resources", "bases"})
       for (const Value& path : json::list_at(k.fields, field))
         COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), false, bundle));
     COX_RETURN_IF_ERROR(check_unique(resources));
     COX_RETURN_IF_ERROR(read_configurations(k, bundle.configuration));
     COX_RETURN_IF_ERROR(generate(k, resources));
+    COX_RETURN_IF_ERROR(add_charts(folder, k, resources));
     for (const Value& path : json::list_at(k.fields, "components"))
       COX_RETURN_IF_ERROR(add_entry(folder, path.as_string(), true, bundle));
     k.configuration = bundle.configuration;
@@ -302,6 +323,7 @@ class Builder {
   std::vector<std::string> open_;  // the folders from the outermost one to the current one
   std::map<Repository, Clone> clones_;
   Clone clone_;  // the one that contains the current folder; its root is empty for the user's own folders
+  std::string chart_namespace_;  // that of the innermost open kustomization that has one
   std::size_t files_read_ = 0;
   std::size_t remote_uses_ = 0;  // of URLs and repositories
   std::size_t bytes_ = 0;

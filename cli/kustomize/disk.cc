@@ -16,6 +16,7 @@ namespace coxswain::cli::kustomize {
 namespace {
 
 constexpr off_t kLargestFile = 64 << 20;
+constexpr int kTimedOut = 124, kNotInstalled = 127;  // exit codes
 
 Result<Place> find_on_disk(const std::string& path) {
   char real[PATH_MAX];
@@ -47,7 +48,6 @@ run checkout --quiet FETCH_HEAD
 [ "$5" = no ] || [ ! -e .gitmodules ] || run submodule --quiet update --init --recursive)sh";
 
 Result<void> clone_into(const std::string& folder, const Repository& repository) {
-  constexpr int kTimedOut = 124, kNotInstalled = 127;
   hint("Downloading " + printable_line(without_password(repository.url)) + "\n");
   const std::string seconds = std::to_string(repository.timeout_s);
   COX_ASSIGN_OR_RETURN(const int code, run_in_foreground({"/bin/sh", "-c", kCloneScript, "sh", folder,
@@ -64,6 +64,35 @@ Result<void> clone_into(const std::string& folder, const Repository& repository)
 }
 
 }  // namespace
+
+Result<std::string> run_helm(const std::string& program, const HelmCall& call) {
+  constexpr char kScript[] =
+      R"sh(export HELM_CONFIG_HOME="$1" HELM_CACHE_HOME="$1/.cache" HELM_DATA_HOME="$1/.data"
+exec </dev/null >"$2"
+shift 2
+exec "$@")sh";
+  COX_ASSIGN_OR_RETURN(const auto folder, PrivateFolder::make("coxctl-helm"));
+  const std::string output = folder->path() + "/output";
+  std::vector<std::string> command = {"/bin/sh",
+                                      "-c",
+                                      kScript,
+                                      "sh",
+                                      call.config_home.empty() ? folder->path() + "/helm" : call.config_home,
+                                      output,
+                                      program};
+  command.append_range(call.arguments);
+  for (const std::string& values : call.values) {
+    const std::string path = folder->path() + "/values-" + std::to_string(command.size()) + ".yaml";
+    COX_RETURN_IF_ERROR(write_file_atomic(path, values, 0600));
+    command.append_range(std::array<std::string, 2>{"--values", path});
+  }
+  COX_ASSIGN_OR_RETURN(const int code, run_in_foreground(command));
+  if (code == 0) return read_file(output);
+  return make_error(ErrorCode::kUnavailable,
+                    code == kNotInstalled
+                        ? "`helmCharts` needs " + program + ": install Helm, or name it with --helm-command"
+                        : "`helm " + call.arguments[0] + "` has failed: see its message above");
+}
 
 Files files_on_disk() {
   const auto clones = std::make_shared<std::vector<std::shared_ptr<PrivateFolder>>>();

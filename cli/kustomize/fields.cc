@@ -20,7 +20,12 @@ constexpr char kExamples[] = R"({
     "patches": ["@patch"], "patchesJson6902": ["@patch"], "patchesStrategicMerge": [""],
     "replacements": ["@replacement"],
     "configurations": [""], "transformers": [""], "vars": ["@variable"],
+    "helmCharts": ["@chart"], "helmGlobals": {"chartHome": "", "configHome": ""},
     "sortOptions": {"order": ""}},
+  "chart": {"name": "", "version": "", "repo": "", "releaseName": "", "namespace": "", "nameTemplate": "",
+            "valuesFile": "", "additionalValuesFiles": [""], "valuesInline": {"*": null}, "valuesMerge": "",
+            "apiVersions": [""], "kubeVersion": "", "includeCRDs": true, "skipHooks": true, "skipTests": true,
+            "debug": true, "devel": true},
   "image": {"name": "", "newName": "", "newTag": "", "tagSuffix": "", "digest": ""},
   "fieldSpec": {"apiVersion": "", "group": "", "version": "", "kind": "", "path": "", "create": true},
   "configuration": {
@@ -51,7 +56,7 @@ constexpr char kExamples[] = R"({
 })";
 
 constexpr char kNotBuilt[] =
-    "helmCharts helmGlobals helmChartInflationGenerator generators validators crds openapi buildMetadata "
+    "helmChartInflationGenerator generators validators crds openapi buildMetadata "
     "imageTags legacySortOptions encoding";
 
 const Value& example_of(std::string_view name) {

@@ -30,6 +30,7 @@ std::string error_of(const std::string& kustomization, bool restricted = true) {
       {"/app/patch.yaml",
        "{apiVersion: v1, kind: ConfigMap, metadata: {name: one}, a: [" + repeated("0,", 10'000) + "0]}"},
       {"/app/many.env", repeated("a\n", 100'000)},
+      {"/clone/helm/kustomization.yaml", "helmCharts: [{name: a}]"},
       {"/clone/.git/config", "url = https://jane:secret@example.com"},
       {"/clone/git/kustomization.yaml", "secretGenerator: [{name: a, files: [config]}]"},
       {"/clone/patch/kustomization.yaml", "resources: [patch.yaml]"},
@@ -59,8 +60,9 @@ std::string error_of(const std::string& kustomization, bool restricted = true) {
 
 TEST_CASE("kustomize refuses what it would otherwise ignore or get wrong") {
   const std::pair<const char*, const char*> cases[] = {
-      {"helmCharts: [{name: a}]",
-       "/app/kustomization.yaml: coxctl does not support the field \"helmCharts\""},
+      {"crds: [a]", "/app/kustomization.yaml: coxctl does not support the field \"crds\""},
+      {"helmCharts: [{name: a}]", "which you must allow"},
+      {"resources: ['https://example.com/a/b//helm']", "a downloaded kustomization may not run Helm"},
       {"vars: [{name: A}]", "needs an `objref`"},
       {"vars: [{name: A, objref: {apiVersion: v1, kind: ConfigMap, name: two}}]", "no object matches"},
       {"vars: [{name: A, objref: {apiVersion: v1, kind: ConfigMap, name: one}, fieldref: {fieldPath: a}}]",

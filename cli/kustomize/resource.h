@@ -40,6 +40,7 @@ struct Resource {
   std::vector<std::string> prefixes;  // that its name has got, from the innermost kustomization outwards
   std::vector<std::string> suffixes;
   bool needs_hash = false;
+  bool is_from_helm = false;           // then Helm has chosen its namespace
   std::vector<std::string> variables;  // the names of the `vars` that take their value from this object
 
   Id id() const { return Id::of(object); }

@@ -1,6 +1,7 @@
 // The steps that turn the resources of a kustomization into its result. build.cc has their order.
 #pragma once
 
+#include "cli/kustomize/kustomize.h"
 #include "cli/kustomize/resource.h"
 
 namespace coxswain::cli::kustomize {
@@ -25,6 +26,11 @@ Result<void> check_form(Value& value, const std::string& example);
 // generators.cc
 Result<void> generate(const Kustomization& k, Resources& resources);
 void add_hashes(Resources& resources);
+
+// helm.cc: returns the YAML of one entry of `helmCharts`. A chart that is not in the folder is downloaded
+// into it.
+Result<std::string> render_chart(const Kustomization& k, Value chart, const std::string& folder,
+                                 const Files& files);
 
 // patches.cc
 Result<void> apply_strategic_merge_patches(const Kustomization& k, Resources& resources);

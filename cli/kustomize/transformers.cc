@@ -171,6 +171,7 @@ Result<void> set_namespace(const Kustomization& k, Resources& resources) {
     if (paid.ok() && (paid = k.pay_for(ns)).ok()) field = ns;
   };
   for (Resource& resource : resources) {
+    if (resource.is_from_helm) continue;
     const Id id = resource.id();
     resource.remember_id();
     if (!id.ns.empty()) visit(resource.object, "metadata/namespace", true, set);

@@ -4,5 +4,5 @@ add_test(NAME parity
 # coxctl must also work with Kubernetes. These scripts depend most on the answers of the server.
 add_test(NAME parity_kubernetes
   COMMAND ${PROJECT_SOURCE_DIR}/tests/with-kubernetes ${PROJECT_BINARY_DIR}/kubernetes
-    ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR} apply auth basics events get)
+    ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${PROJECT_BINARY_DIR} apply auth basics events get helm)
 set_tests_properties(parity parity_kubernetes PROPERTIES TIMEOUT 900 LABELS integration SKIP_RETURN_CODE 77)

@@ -85,7 +85,7 @@ def main():
                 (wanted, _), (got, errors) = pool.map(transcript, servers, clients, [script] * 2)
                 if wanted == ["NEEDS A NEWER KUBECTL"]:
                     skipped += 1
-                    print(f"  skip  {script.stem}: it needs a newer kubectl", flush=True)
+                    print(f"  skip  {script.stem}: it needs a newer kubectl, or Helm", flush=True)
                     continue
                 commands = sum(line.startswith("$ k ") for line in wanted)
                 passed = wanted == got and commands > 0
