@@ -54,6 +54,8 @@ void print_insight_notes(const json::Value& answer, std::string_view if_cut) {
 }
 
 std::string label_of_reference(const json::Value& reference) {
+  if (reference.find("kind") == nullptr)
+    return reference.get_string("resource") + "/" + reference.get_string("name");
   const std::string version = reference.get_string("apiVersion");
   const std::string group(api::split_api_version(version).group);
   return to_lower(reference.get_string("kind")) + (group.empty() ? "" : "." + group) + "/" +

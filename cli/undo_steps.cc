@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "cli/errors.h"
 #include "cli/json_text.h"
@@ -18,13 +17,6 @@ namespace coxswain::cli {
 namespace {
 
 using json::member_or_null;
-
-// A label is quoted, because it is pasted into commands, and the name of a Role may contain `$(...)`.
-std::string label_in_plan(const json::Value& part) {
-  const json::Value& object = member_or_null(part, "object");
-  const std::string ns = object.get_string("namespace");
-  return printable_line(shell_word(label_of_reference(object)) + (ns.empty() ? "" : " -n " + ns));
-}
 
 void print_undo_plan(const json::Value& plan, bool is_proposal) {
   const auto line = [](const std::string& text) { say(printable_line(text) + "\n"); };
@@ -63,17 +55,6 @@ void print_undo_plan(const json::Value& plan, bool is_proposal) {
   print_insight_notes(plan, "If you carry it out, run the command again for the rest.");
 }
 
-void add_revisions(InsightQuery& query, std::int64_t first, std::int64_t last) {
-  query.emplace_back("revision", std::to_string(last));
-  if (first != last) query.emplace_back("at", std::to_string(first - 1));
-}
-
-InsightQuery query_of_reference(const json::Value& object) {
-  return {{"kind", object.get_string("resource")},
-          {"namespace", object.get_string("namespace")},
-          {"name", object.get_string("name")}};
-}
-
 // Asks for the same plan again: with the values of Secrets, and for the present version of the object.
 api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Value& shown) {
   const json::Array& changes = json::list_at(shown, "changes");
@@ -96,7 +77,8 @@ api::ApiResult<json::Value> renewed_plan(const Session& session, const json::Val
       parts.push_back(member_or_null(step, "object"));
     return parts;
   };
-  if (summary(plan) != summary(shown))
+  const bool is_gone = shown.get_string("action") == "delete" && plan.get_string("action") != "delete";
+  if (!is_gone && summary(plan) != summary(shown))
     return own_error("the plan has changed since it was shown, so nothing was done: run the command again");
   return plan;
 }
@@ -235,13 +217,17 @@ int carry_out_undo(const Session& session, const json::Value& shown, json::Value
   constexpr int kMostTries = 10;
   const bool deletes = plan.get_string("action") == "delete";
   for (int tries = 1; !json::list_at(plan, "steps").empty(); ++tries) {
+    // The precondition does not cover the dependents that the object has got since the plan was shown.
+    if (deletes || tries > 1) {
+      auto renewed = renewed_plan(session, shown);
+      if (!renewed.ok()) return fail(renewed.error());
+      plan = *std::move(renewed);
+      if (json::list_at(plan, "steps").empty()) break;
+    }
     const auto answer = StepSender(session).send(json::list_at(plan, "steps")[0]);
     // The garbage collector may have been quicker, if an earlier step has deleted the object's owner.
     if (answer.ok() || (deletes && client::is_not_found(answer.error()))) break;
     if (!client::is_conflict(answer.error()) || tries == kMostTries) return fail(answer.error());
-    auto renewed = renewed_plan(session, shown);
-    if (!renewed.ok()) return fail(renewed.error());
-    plan = *std::move(renewed);
   }
   say(label_in_plan(plan) + (deletes ? " deleted\n" : " reverted\n"));
   return 0;
@@ -252,56 +238,26 @@ int carry_out(const Session& session, const json::Value& shown, const json::Valu
                                                  : carry_out_undo(session, shown, plan);
 }
 
-struct Proposal {
-  json::Array plans;                  // in the order of their execution
-  std::vector<std::string> problems;  // why objects have no plan
-};
+}  // namespace
 
-// `written` is one of the objects of /insight/v1/last-command.
-api::ApiResult<json::Value> plan_for_object(const Session& session, const json::Value& written) {
-  const std::string type = written.get_string("type");
-  const std::int64_t first = written.get_int("firstRevision"), last = written.get_int("lastRevision");
-  const std::string advice = ". `coxctl history " + label_in_plan(written) + "` shows its versions";
-  if (type == "replaced") return own_error("the command has deleted it and created it again" + advice);
-  InsightQuery query = query_of_reference(member_or_null(written, "object"));
-  if (type != "deleted") {
-    add_revisions(query, first, type == "created" ? first : last);
-    query.emplace_back("ofCommand", "true");
-    return ask_insight(session, "undo", query);
-  }
-  COX_ASSIGN_OR_RETURN(json::Value plan, ask_insight(session, "undelete", query));
-  for (const json::Value& deletion : json::list_at(plan, "changes")) {
-    if (deletion.get_int("revision") > last)
-      return own_error("it was created again later, and then deleted by " + user_of_change(deletion) +
-                       advice);
-  }
-  return plan;
+// A label is quoted, because it is pasted into commands, and the name of a Role may contain `$(...)`.
+std::string label_in_plan(const json::Value& part) {
+  const json::Value& object = member_or_null(part, "object");
+  const std::string ns = object.get_string("namespace");
+  return printable_line(shell_word(label_of_reference(object)) + (ns.empty() ? "" : " -n " + ns));
 }
 
-Proposal plans_for_objects(const Session& session, json::Array objects) {
-  // What others need comes back first, and what the command has created goes last, the newest first.
-  std::ranges::stable_sort(objects, {}, [](const json::Value& one) -> std::pair<int, std::int64_t> {
-    const std::string type = one.get_string("type"), kind = one.get_string_path({"object", "kind"});
-    if (type == "created") return {3, -one.get_int("firstRevision")};
-    if (type != "deleted") return {2, 0};
-    return {kind == "Namespace" || kind == "CustomResourceDefinition" ? 0 : 1, 0};
-  });
-  Proposal proposal;
-  std::set<std::string> revived;
-  for (const json::Value& one : objects) {
-    if (revived.contains(label_in_plan(one))) continue;
-    auto plan = plan_for_object(session, one);
-    if (!plan.ok()) {
-      proposal.problems.push_back(label_in_plan(one) + ": " + plan.error().message);
-      continue;
-    }
-    for (const json::Value& step : json::list_at(*plan, "steps")) revived.insert(label_in_plan(step));
-    proposal.plans.push_back(*std::move(plan));
-  }
-  return proposal;
+void add_revisions(InsightQuery& query, std::int64_t first, std::int64_t last) {
+  query.emplace_back("revision", std::to_string(last));
+  if (first != last) query.emplace_back("at", std::to_string(first - 1));
 }
 
-// Shows the plans, asks the user, and carries them out.
+InsightQuery query_of_reference(const json::Value& object) {
+  return {{"kind", object.get_string("resource")},
+          {"namespace", object.get_string("namespace")},
+          {"name", object.get_string("name")}};
+}
+
 int offer_plans(const Session& session, const Proposal& proposal, const UndoOptions& options) {
   const auto any_has = [&](std::string_view list) {
     return std::ranges::any_of(proposal.plans,
@@ -314,6 +270,8 @@ int offer_plans(const Session& session, const Proposal& proposal, const UndoOpti
   const bool refuses = !options.partial && (has_conflicts || is_cut || any_has("gaps"));
   for (const json::Value& plan : proposal.plans) print_undo_plan(plan, options.dry_run || asks || refuses);
   for (const std::string& problem : proposal.problems) say(printable_line("Problem: " + problem) + ".\n");
+  for (const json::Value& one : proposal.later)
+    say(label_in_plan(one) + " comes back after its namespace or definition.\n");
   if (options.dry_run) return 0;
   if (!any_has("steps")) {
     complain("Nothing was changed.\n");
@@ -329,6 +287,14 @@ int offer_plans(const Session& session, const Proposal& proposal, const UndoOpti
   // Several people and scripts often share one user name.
   if (!options.yes && !can_ask_user() && options.target.empty())
     return fail_usage("without a terminal, name the object or add --yes");
+  // After a command that has changed nothing, the last command is an earlier one, which may have created
+  // everything.
+  const auto deletes = [](const json::Value& plan) {
+    return plan.get_string("action") == "delete" && !json::list_at(plan, "steps").empty();
+  };
+  if (!asks && !options.deletes_created && std::ranges::any_of(proposal.plans, deletes))
+    return fail_usage(
+        "nothing was changed, because the plan deletes objects. Check it, and add --delete-created");
   // The values of Secrets are fetched before the first write, which could change the later plans.
   json::Array whole = proposal.plans;
   for (json::Value& plan : whole) {
@@ -351,8 +317,6 @@ int offer_plans(const Session& session, const Proposal& proposal, const UndoOpti
   }
   return 0;
 }
-
-}  // namespace
 
 std::vector<Argument> undo_arguments(UndoOptions& options, std::string target) {
   return {
@@ -377,31 +341,6 @@ int run_undo_plan(const Session& session, std::string_view endpoint, const Insig
     return fail(own_error("the server has sent no plan: check that it is a Coxswain api-server"));
   if (options.output.empty()) return offer_plans(session, {.plans = {*shown}}, options);
   put(pretty_json(*shown) + "\n");
-  return 0;
-}
-
-int undo_last_command(const Session& session, const UndoOptions& options) {
-  if (!options.output.empty() && !options.dry_run) return fail_usage("-o prints the plan: add --dry-run");
-  const InsightQuery query = {{"namespace", session.ns_is_given ? session.ns : ""}};
-  const auto command = ask_insight(session, "last-command", query);
-  // An earlier api-server can only take back the last write.
-  if (!command.ok() && client::is_not_found(command.error()))
-    return run_undo_plan(session, "undo", query, options);
-  if (!command.ok()) return fail(command.error());
-  const json::Array& objects = json::list_at(*command, "objects");
-  if (objects.empty() && command->get_int("hidden") == 0 && !command->get_bool("cut"))
-    return fail(own_error(
-        "no change of your last command can be taken back: name an object, or look at `coxctl history`"));
-  Proposal proposal = plans_for_objects(session, objects);
-  if (command->get_int("hidden") > 0)
-    proposal.problems.push_back(
-        "your last command has written objects whose history you may not read: ask an administrator");
-  if (command->get_bool("cut") || !json::list_at(*command, "gaps").empty())
-    proposal.problems.push_back("the command may have written more objects: look at `coxctl history`");
-  if (options.output.empty()) return offer_plans(session, proposal, options);
-  put(pretty_json(json::Value::object(
-          {{"plans", proposal.plans}, {"problems", json::list_of_strings(proposal.problems)}})) +
-      "\n");
   return 0;
 }
 

@@ -9,7 +9,7 @@ namespace coxswain::cli {
 struct UndoOptions {
   std::vector<std::string> target;
   std::string output;
-  bool dry_run = false, yes = false, partial = false, into_recreated = false;
+  bool dry_run = false, yes = false, partial = false, into_recreated = false, deletes_created = false;
 };
 
 // `target` describes the positional argument.
@@ -19,7 +19,19 @@ std::vector<Argument> undo_arguments(UndoOptions& options, std::string target);
 int run_undo_plan(const Session& session, std::string_view endpoint, const InsightQuery& query,
                   const UndoOptions& options);
 
-// Takes back all writes of the user's last command. Returns the exit code.
-int undo_last_command(const Session& session, const UndoOptions& options);
+struct Proposal {
+  json::Array plans;                  // in the order of their execution
+  std::vector<std::string> problems;  // why objects have no plan
+  json::Array later;                  // the deleted objects that can be planned only after these plans
+};
+
+// Shows the plans, asks the user, and carries them out. Returns the exit code.
+int offer_plans(const Session& session, const Proposal& proposal, const UndoOptions& options);
+
+// "deployment.apps/web -n shop", for the `object` of a plan, a step or a note.
+std::string label_in_plan(const json::Value& part);
+InsightQuery query_of_reference(const json::Value& object);
+// Selects the changes from the revision `first` to `last`.
+void add_revisions(InsightQuery& query, std::int64_t first, std::int64_t last);
 
 }  // namespace coxswain::cli

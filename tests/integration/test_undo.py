@@ -132,9 +132,10 @@ def test_undo_takes_back_a_whole_command(s):
     equal([plan["action"] for plan in json.loads(coxctl(s, "undo", "--dry-run", "-o", "json"))["plans"]],
           ["undelete", "undo", "undo", "undo", "delete", "delete"], "the plans, with one for the parent of the set")
     check("--yes" in coxctl(s, "undo", code=1) and state() == second, "a script must confirm")
-    coxctl(s, "undo", "-y")
+    check("--delete-created" in coxctl(s, "undo", "-y", code=1) and state() == second, "it must also confirm deletions")
+    coxctl(s, "undo", "-y", "--delete-created")
     equal((state(), get(s, shop + "/services/web")), (first, None), "the state after the undo")
-    coxctl(s, "undo", "-y")
+    coxctl(s, "undo", "-y", "--delete-created")
     equal((state(), get(s, shop + "/services/web") is None), (second, False), "the state after the second undo")
 
     grant(s, "jane", "shop", ["configmaps"], ["get", "patch"])
@@ -142,7 +143,7 @@ def test_undo_takes_back_a_whole_command(s):
     coxctl(s, "label", "cm/newer", "owner=jane", "-n", "shop", "--as=jane")
     third = state()
     check("--partial" in coxctl(s, "undo", "-y", code=1) and state() == third, "another user's change of a new object stops the command")
-    coxctl(s, "undo", "-y", "--partial")
+    coxctl(s, "undo", "-y", "--partial", "--delete-created")
     equal(state(), {**second, "newer": "3"}, "that object stays")
 
 
@@ -177,7 +178,17 @@ def test_undo_destroys_no_work_of_others(s):
         coxctl(s, "create", "configmap", name)
         send("PATCH", f"{CORE}/{kind}/{name}", {"metadata": owned_by(get(s, f"{maps}/{name}"))}, user="jane")
         check(why in coxctl(s, "undo", "--dry-run"), f"the plan names a dependent that {why}")
-        coxctl(s, "undo", "-y", code=1)
+        coxctl(s, "undo", "-y", "--delete-created", code=1)
+
+    grant(s, "bob", "default", ["configmaps"], ["get", "create", "delete"])
+    coxctl(s, "create", "configmap", "bobs", "--as=bob")
+    code, said = on_terminal(s, "y", "undo", "--as=bob", meanwhile=lambda: send(
+        "POST", CORE + "/pods", {"metadata": {"name": "janes", **owned_by(get(s, maps + "/bobs"))}, "spec": POD}, user="jane"))
+    check(code == 1 and get(s, maps + "/bobs"), f"another user's dependent appears during the question: {said}")
+    said = coxctl(s, "undo", "--dry-run", "--as=bob")
+    check("that you may not read" in said and "janes" not in said, f"the hidden dependent is not named: {said}")
+    send("DELETE", maps + "/bobs", user="jane")
+    coxctl(s, "undo", "-y", "--as=bob")
 
     send("PATCH", maps + "/data", {"data": {"drained": "1"}}, "2")
     send("POST", CORE + "/pods/adopted/eviction", {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "adopted"}}, "2")
@@ -188,6 +199,24 @@ def test_undo_destroys_no_work_of_others(s):
     send("DELETE", maps + "/adopted", None, "4")
     send("POST", maps, {"metadata": {"name": "adopted"}}, "4")
     check("created it again" in coxctl(s, "undo", "--dry-run"), "a replaced object")
+
+
+def test_undo_brings_back_what_was_deleted_before_its_namespace_and_definition(s):
+    definition = {"group": "a.test", "scope": "Namespaced", "names": {"plural": "things", "kind": "Thing"},
+                  "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}
+    objects = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}},
+               {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "things.a.test"}, "spec": definition},
+               {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "key", "namespace": "shop"}, "stringData": {"a": "b"}},
+               {"apiVersion": "a.test/v1", "kind": "Thing", "metadata": {"name": "one", "namespace": "shop"}}]
+    history(s, "web")
+    with daemons(s, "controller-manager"):
+        for verb, order in (("apply", objects[:2]), ("apply", objects), ("delete", objects[::-1])):
+            until("the kind is served", lambda: len(order) == 2 or get(s, "/apis/a.test/v1"))
+            (s.home / "all.json").write_text("".join(map(json.dumps, order)))
+            coxctl(s, verb, "-f", s.home / "all.json")
+        until("the kind is gone", lambda: not get(s, "/apis/a.test/v1"))
+        coxctl(s, "undo", "-y")
+    check(get(s, "/api/v1/namespaces/shop/secrets/key")["data"] and get(s, "/apis/a.test/v1/namespaces/shop/things/one"), "the objects are back")
 
 
 def test_the_log_of_a_deleted_pod_tells_nothing_about_nodes(s):

@@ -26,9 +26,11 @@ api::ApiResult<std::vector<archive::Change>> own_write(const Request& request, P
   COX_RETURN_IF_ERROR(past.unfiltered_changes(query, [&](const archive::Change& change) {
     if (!found.empty() && change.revision != found[0].revision) return false;
     const Author author = decode_author(change.author);
-    // Programs renew their Leases all the time.
-    if (author.command_id.empty() && change.key().starts_with("/registry/coordination.k8s.io/")) return true;
-    if (author.user == request.reader.user().name && author.subresource != "status") found.push_back(change);
+    // Programs renew their Leases and write statuses all the time.
+    const bool is_routine =
+        author.subresource == "status" || change.key().starts_with("/registry/coordination.k8s.io/");
+    if (author.user == request.reader.user().name && (!is_routine || !author.command_id.empty()))
+      found.push_back(change);
     return true;
   }));
   // A write also counts its object in the quotas, and takes or frees the addresses of a Service.

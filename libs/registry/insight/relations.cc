@@ -101,16 +101,16 @@ std::vector<std::string_view> owner_uids(std::string_view stored) {
                       json::find_member(stored, json::find_member(stored, 0, "metadata"), "ownerReferences"));
 }
 
-Dependents::Dependents(Reader& reader, std::string_view ns) {
+Dependents::Dependents(Reader& reader, std::string_view ns, bool unfiltered) {
   std::vector<const Kind*> kinds;
   for (const Kind* kind : reader.kinds()) {
     if (!ns.empty() && !kind->resource->namespaced) continue;
     kinds.push_back(kind);
-    reader.may("list", *kind,
-               ns);  // each question to a webhook starts the endpoint again, so they come first
+    // Each question to a webhook starts the endpoint again, so they come first.
+    if (!unfiltered) reader.may("list", *kind, ns);
   }
   for (const Kind* kind : kinds) {
-    reader.scan(*kind, ns, [&](const Entries& entries) {
+    const auto add = [&](const Entries& entries) {
       // A search is faster than following the structure. It may find the list of a template, so of() checks
       // again.
       constexpr std::string_view kMember = R"(,"ownerreferences":[)";
@@ -126,7 +126,11 @@ Dependents::Dependents(Reader& reader, std::string_view ns) {
         }
       }
       return true;
-    });
+    };
+    if (unfiltered)
+      reader.unfiltered_scan(*kind, ns, add, nullptr);
+    else
+      reader.scan(*kind, ns, add);
   }
 }
 

@@ -31,7 +31,8 @@ class Dependents {
     const Kind* kind;
     store::EntryPtr entry;
   };
-  Dependents(Reader& reader, std::string_view ns);
+  // With `unfiltered`, it also finds the objects that the caller may not read, which must then not be named.
+  Dependents(Reader& reader, std::string_view ns, bool unfiltered = false);
   std::vector<Object> of(const Kind& kind, const store::Entry& owner) const;
   // For an owner that may be gone. `key` is its key in the store.
   std::vector<Object> of(const Kind& kind, std::string_view key, std::string_view uid) const;

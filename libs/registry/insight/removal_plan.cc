@@ -18,20 +18,51 @@ bool holds_data(const Kind& kind) {
   return std::ranges::contains(kKinds, name_of_kind(kind));
 }
 
+// Returns the first change of the object in its present life, or nothing if the history lacks it.
+std::optional<archive::Change> creation_of(Past& past, const store::Entry& entry) {
+  std::optional<archive::Change> found;
+  const archive::Query query{.prefix = std::string(entry.key),
+                             .is_key = true,
+                             .after = entry.create_revision - 1,
+                             .upto = entry.create_revision,
+                             .with_values = false};
+  static_cast<void>(past.unfiltered_changes(query, [&](const archive::Change& change) {
+    found = change;
+    return false;
+  }));
+  return found;
+}
+
+// Returns why a dependent must not be deleted with the object of `creation`, or "".
+std::string_view value_of_dependent(Past& past, const Dependents::Object& one,
+                                    const archive::Change& creation) {
+  if (holds_data(*one.kind)) return "may hold data";
+  // A controller adopts the matching objects that exist already.
+  if (one.entry->create_revision < creation.revision) return "is older";
+  if (is_recreated_by_owner(object_of(*one.entry))) return "";
+  const std::optional<archive::Change> own = creation_of(past, *one.entry);
+  const bool is_foreign = !own || (is_by_user(*own) && !is_same_command(own->author, creation.author));
+  return is_foreign ? "another command has created" : "";
+}
+
 // Returns why the object must not be deleted, or "".
-std::string reason_to_keep(Reader& reader, const PastObject& object, const store::EntryPtr& current) {
+std::string reason_to_keep(Reader& reader, Past& past, const Dependents::Object& object,
+                           const std::string& ns, const archive::Change& creation) {
   if (holds_data(*object.kind)) return "it may hold data";
-  const Dependents dependents(reader, object.ns);
-  std::vector<Dependents::Object> removed = {{object.kind, current}};
-  TextViewSet keys = {current->key};
+  const Dependents dependents(reader, ns, true);
+  std::vector<Dependents::Object> removed = {object};
+  TextViewSet keys = {object.entry->key};
   for (std::size_t i = 0; i < removed.size() && !reader.is_out_of_time(); ++i) {
     for (const Dependents::Object& one : dependents.of(*removed[i].kind, *removed[i].entry)) {
-      // A controller adopts the matching objects that exist already.
-      if (holds_data(*one.kind) || one.entry->create_revision < current->create_revision)
-        return "it would take " + name_of_kind(*one.kind) + "/" +
-               std::string(split_key(one.entry->key).name) + " with it, which " +
-               (holds_data(*one.kind) ? "may hold data" : "is older");
-      if (keys.insert(one.entry->key).second) removed.push_back(one);
+      if (reader.is_out_of_time() || !keys.insert(one.entry->key).second) continue;
+      removed.push_back(one);
+      const std::string_view value = value_of_dependent(past, one, creation);
+      if (value.empty()) continue;
+      const KeyParts key = split_key(one.entry->key);
+      if (!reader.may_read(*one.kind, key.ns, key.name))
+        return "it would take an object with it that you may not read";
+      return "it would take " + name_of_kind(*one.kind) + "/" + std::string(key.name) + " with it, which " +
+             std::string(value);
     }
   }
   return reader.is_out_of_time() ? "the search for its dependents took too long" : "";
@@ -66,7 +97,9 @@ api::ApiResult<json::Value> plan_removal(const Request& request, Past& past, con
                         ". To remove it, use `coxctl delete " + label_of(object) + "`");
   const json::Value reference = reference_to(*object.kind, object.ns, object.name);
   json::Array notes, conflicts, steps;
-  if (const std::string why = reason_to_keep(request.reader, object, current); !why.empty())
+  if (const std::string why =
+          reason_to_keep(request.reader, past, {object.kind, current}, object.ns, *creation);
+      !why.empty())
     notes.push_back(json::Value::object(
         {{"object", reference},
          {"text", "stays, because " + why + ". `coxctl delete --preview` shows what would go with it"}}));

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "libs/common/base/strings.h"
 #include "libs/registry/history/author.h"
 #include "libs/registry/insight/own_changes.h"
 
@@ -45,15 +46,26 @@ api::ApiResult<TextMap<Written>> writes_of_last_command(const Request& request, 
     upto = write[0].revision - 1;
     if (author.command_id != command_id) continue;
     since_ms = write[0].unix_ms - kLongestPauseMs;
-    // An evicted pod is replaced by its controller.
+    // An evicted pod is replaced by its controller, and an undo changes no status.
     for (const archive::Change& change : write) {
-      if (author.subresource == "eviction") break;
+      if (author.subresource == "eviction" || author.subresource == "status") break;
       Written& one = written.try_emplace(std::string(change.key()), Written{.last = change}).first->second;
       one.first = change;
       one.has_creation |= change.before == nullptr;
     }
     if (command_id.empty()) return written;
   }
+}
+
+// The command may have deleted the definition of the kind, too. Returns null unless the caller may read all
+// objects of that kind.
+json::Value reference_without_kind(Reader& reader, std::string_view key) {
+  const std::vector<std::string> parts = split(key, '/');  // "", "registry", GROUP, PLURAL, [NAMESPACE,] NAME
+  if (parts.size() < 5 || !reader.may({.verb = "list", .group = parts[2], .resource = parts[3]})) return {};
+  json::Value reference =
+      json::Value::object({{"resource", parts[3] + "." + parts[2]}, {"name", parts.back()}});
+  if (parts.size() > 5) reference.set("namespace", parts[4]);
+  return reference;
 }
 
 api::ApiResult<json::Value> answer_last_command(const Request& request) {
@@ -66,9 +78,11 @@ api::ApiResult<json::Value> answer_last_command(const Request& request) {
     if (one.first.before == nullptr && (is_by_deletion(one.last) || is_default_account(one.first.key())))
       continue;
     const api::ApiResult<PastObject> object = object_of_own_change(request, past, one.first);
-    hidden += !object.ok();
-    if (!object.ok()) continue;
-    objects.push_back(json::Value::object({{"object", reference_to(*object->kind, object->ns, object->name)},
+    const json::Value reference = object.ok() ? reference_to(*object->kind, object->ns, object->name)
+                                              : reference_without_kind(request.reader, one.first.key());
+    hidden += reference.is_null();
+    if (reference.is_null()) continue;
+    objects.push_back(json::Value::object({{"object", reference},
                                            {"type", type_of(one)},
                                            {"firstRevision", one.first.revision},
                                            {"lastRevision", one.last.revision}}));

@@ -145,6 +145,26 @@ api::ApiResult<json::Value> plan_undo(const Request& request, Past& past, const 
   return answer;
 }
 
+// For a write of a command that leaves nothing to take back.
+json::Value empty_plan(const PastObject& object) {
+  return json::Value::object({{"object", reference_to(*object.kind, object.ns, object.name)},
+                              {"action", "undo"},
+                              {"steps", json::Value::array()}});
+}
+
+bool was_created_at(Past& past, const PastObject& object, store::Revision revision) {
+  archive::Query query = object.query;
+  query.after = std::max(query.after, revision - 1);
+  query.upto = revision;
+  query.with_values = false;
+  bool is_creation = false;
+  static_cast<void>(past.unfiltered_changes(query, [&](const archive::Change& change) {
+    is_creation = change.before == nullptr;
+    return false;
+  }));
+  return is_creation;
+}
+
 api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
   archive::Query query = object.query;
@@ -154,6 +174,7 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
     COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
     if (current != nullptr && current->create_revision == only && only > query.after && at.empty())
       return plan_removal(request, past, object, current);
+    if (current == nullptr && was_created_at(past, object, only)) return empty_plan(object);
   }
   if (!at.empty()) {
     if (only != 0) query.upto = only;
@@ -168,6 +189,7 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
     if (current == nullptr) return plan_undelete(request, past, object);
   }
   COX_ASSIGN_OR_RETURN(json::Value answer, plan_undo(request, past, object, query, at.empty()));
+  if (answer.is_null() && request.query.flag("ofCommand")) return empty_plan(object);
   if (answer.is_null())
     return nothing_to_undo("the history has no such change by a user: `coxctl history " + label_of(object) +
                            "` lists all changes");

@@ -63,7 +63,7 @@ struct LogStream : http::BlockingStream {
 
 // The client names the node of a deleted pod, so an error must not tell it anything about that node.
 void refuse_log(const CallPtr& call, const api::Status& status) {
-  if (!is_of_deleted_pod(*call) || status.code == 429) return respond_status(call, status);
+  if (!is_of_deleted_pod(*call)) return respond_status(call, status);
   respond_status(
       call,
       api::bad_request("the node cannot be reached, or does not have this log. It keeps the logs of deleted "
@@ -143,12 +143,12 @@ void handle(const CallPtr& call) {
       is_of_deleted_pod(*call) ? place_of_kept_log(*call) : place_of_log(*call);
   if (!log.ok()) return respond_status(call, log.error());
   if (log->node_name.empty()) return respond_raw(call, {.status = 204});
-  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, log->node_name);
-  if (!kubelet.ok()) return refuse_log(call, kubelet.error());
   UserPlaces::Place place = take_place_for_stream(*call);
   if (place == nullptr)
     return respond_status(
         call, api::too_many_requests("too many open log streams; try again when one has ended", 1));
+  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, log->node_name);
+  if (!kubelet.ok()) return refuse_log(call, kubelet.error());
   auto stream = std::make_shared<LogStream>(call);
   stream->place = std::move(place);
   stream->options = std::move(*kubelet);
