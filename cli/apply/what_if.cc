@@ -1,15 +1,20 @@
 // `apply --what-if`. The report is made as JSON, which -o prints, and then turned into text.
 #include <algorithm>
+#include <ranges>
 
 #include "cli/apply/commands.h"
 #include "cli/apply/field_changes.h"
 #include "cli/apply/plan.h"
+#include "cli/apply/quota_totals.h"
 #include "cli/apply/workload_pods.h"
 #include "cli/colour.h"
 #include "cli/insight.h"
+#include "cli/log_sources.h"
 #include "cli/terminal.h"
+#include "libs/client/core_kinds.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/common/json/paths.h"
 #include "libs/common/json/string_list.h"
 
 namespace coxswain::cli {
@@ -85,8 +90,10 @@ json::Value admit_pod(Applier& applier, const ApplyPlan& plan, const ApplyStep& 
   return pod;
 }
 
-// Adds the member `pods` to the entries of the steps that would make pods.
-void add_pods(Applier& applier, const ApplyPlan& plan, json::Array& entries) {
+// Adds the member `pods` to the entries of the steps that would make pods. Returns one admitted pod for each
+// step, or null.
+json::Array add_pods(Applier& applier, const ApplyPlan& plan, json::Array& entries) {
+  json::Array admitted(plan.steps.size());
   std::set<std::string> future_claims;
   for (const ApplyStep& step : plan.steps)
     if (step.item.kind->kind == "PersistentVolumeClaim" && step.applied.before.is_null())
@@ -102,16 +109,87 @@ void add_pods(Applier& applier, const ApplyPlan& plan, json::Array& entries) {
     if (!pods->on_every_node) report.set("count", pods->count);
     json::Value pod = admit_pod(applier, plan, step, pods->pod, report);
     if (pod.is_null()) continue;
+    admitted[i] = pod;
     request["workloads"].push_back(placement_request(*pods, std::move(pod), future_claims));
     asked.push_back(i);
   }
-  if (asked.empty()) return;
+  if (asked.empty()) return admitted;
   const auto answer = ask_insight(applier.session, "placement", {}, json::write(request));
-  if (!answer.ok()) return complain("The pods were not placed: " + answer.error().message + "\n");
+  if (!answer.ok()) {
+    complain("The pods were not placed: " + answer.error().message + "\n");
+    return admitted;
+  }
   const json::Array& placed = json::list_at(*answer, "workloads");
   for (std::size_t i = 0; i < std::min(placed.size(), asked.size()); ++i)
     entries[asked[i]]["pods"].set("placement", placed[i]);
   print_insight_notes(*answer, "Ask about fewer pods.");
+  return admitted;
+}
+
+// The quotas of a namespace as they will be after the apply.
+std::vector<QuotaTotals> future_quotas(Applier& applier, const ApplyPlan& plan, const std::string& ns) {
+  std::map<std::string, json::Value> by_name;
+  const auto listed =
+      applier.api().for_each({"", "v1", "ResourceQuota", "resourcequotas"}, ns, {}, [&](json::Value quota) {
+        const std::string name = quota.get_string_path({"metadata", "name"});
+        by_name[name] = std::move(quota);
+      });
+  if (!listed.ok())
+    complain("The objects in " + printable_line(ns) +
+             " were checked against quotas only one by one: " + listed.error().message + "\n");
+  const auto is_quota = [&](const ApplyStep& step) {
+    return step.item.kind->kind == "ResourceQuota" && step.item.ns == ns;
+  };
+  for (const ApplyStep& step : plan.pruned | std::views::filter(is_quota)) by_name.erase(step.item.name);
+  for (const ApplyStep& step : plan.steps | std::views::filter(is_quota)) {
+    if (!step.applied.after.is_null()) by_name[step.item.name] = step.applied.after;
+  }
+  std::vector<QuotaTotals> quotas;
+  for (auto& [name, quota] : by_name) quotas.emplace_back(std::move(quota));
+  return quotas;
+}
+
+// The pods that go away because their workload is pruned, or gets a new template.
+json::Array replaced_pods(Applier& applier, const ApplyStep& step) {
+  const auto pods = new_pods_of(step.applied.before, step.applied.after);
+  const json::Value* selector = step.applied.before.find_path({"spec", "selector"});
+  json::Array found;
+  if (selector == nullptr || (!step.applied.after.is_null() && (!pods || pods->replaces.is_null())))
+    return found;
+  if (const Result<std::string> text = pod_selector_of(step.applied.before);
+      text.ok() && step.item.kind->kind != "Service")
+    static_cast<void>(applier.api().for_each(client::kPods, step.item.ns, {.label_selector = *text},
+                                             [&](json::Value pod) { found.push_back(std::move(pod)); }));
+  return found;
+}
+
+// Adds a `refusal` to the entries whose objects or pods exceed a quota together with the earlier ones.
+void add_up_quotas(Applier& applier, const ApplyPlan& plan, const json::Array& admitted,
+                   json::Array& entries) {
+  const api::QuotaKind pods("", "pods");
+  std::map<std::string, std::vector<QuotaTotals>> by_namespace;
+  const auto charge = [&](const ApplyStep& step, const json::Value& pod, json::Value& entry) {
+    if (step.item.ns.empty() || step.refusal || step.applied.before == step.applied.after) return;
+    const auto [known, is_new] = by_namespace.try_emplace(step.item.ns);
+    if (is_new) known->second = future_quotas(applier, plan, step.item.ns);
+    if (known->second.empty()) return;
+    const api::QuotaKind kind(step.item.kind->info().group, step.item.kind->info().plural);
+    const json::Array replaced = replaced_pods(applier, step);
+    const json::Value& report = json::member_or_null(entry, "pods");
+    const std::int64_t count =
+        report.get_int("count", json::member_or_null(report, "placement").get_int("placed"));
+    for (QuotaTotals& quota : known->second) {
+      quota.add(kind, step.applied.before, -1);
+      quota.add(kind, step.applied.after, 1);
+      if (const std::string refusal = quota.settle(); !refusal.empty()) entry.set("refusal", refusal);
+      for (const json::Value& old : replaced) quota.add(pods, old, -1);
+      if (step.item.kind->kind != "Pod") quota.add(pods, pod, count);
+      if (const std::string refusal = quota.settle(); !refusal.empty()) entry["pods"].set("refusal", refusal);
+    }
+  };
+  json::Value no_entry = json::Value::object();
+  for (const ApplyStep& step : plan.pruned) charge(step, {}, no_entry);
+  for (std::size_t i = 0; i < plan.steps.size(); ++i) charge(plan.steps[i], admitted[i], entries[i]);
 }
 
 void print_report_line(int depth, const std::string& text, Colour colour = Colour::kNone) {
@@ -186,7 +264,7 @@ int show_what_if(Applier& applier) {
   if (!plan.ok()) return fail(plan.error());
   json::Array entries;
   for (const ApplyStep& step : plan->steps) entries.push_back(entry_of(applier, step));
-  add_pods(applier, *plan, entries);
+  add_up_quotas(applier, *plan, add_pods(applier, *plan, entries), entries);
   for (const ApplyStep& step : plan->pruned) entries.push_back(entry_of(applier, step));
   for (const Item& item : plan->released) entries.push_back(entry_of(item, "release"));
   const auto problems = std::ranges::count_if(entries, [](const json::Value& entry) {

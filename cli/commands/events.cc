@@ -57,6 +57,16 @@ std::vector<std::string> event_row(const json::Value& event) {
           std::string(trim(event.get_string("message")))};
 }
 
+// kubectl prints these fields even if the server has left them out.
+void add_empty_fields(json::Value& event) {
+  static const json::Value kEmpty =
+      *json::parse(R"({"eventTime": null, "firstTimestamp": null, "lastTimestamp": null,
+    "reportingComponent": "", "reportingInstance": "", "source": {}})");
+  for (const auto& [key, value] : kEmpty.as_object()) {
+    if (event.find(key) == nullptr) event.set(key, value);
+  }
+}
+
 class EventPrinter {
  public:
   EventPrinter(const EventsOptions& options, Output output, bool with_namespace)
@@ -73,6 +83,7 @@ class EventPrinter {
       say(align(rows, widths_));
       return {};
     }
+    for (json::Value& event : events) add_empty_fields(event);
     const std::string& format = options_.output.format;
     if (options_.watch) return output_.print(std::move(events[0]));
     if (format == "name" || format.starts_with("custom-columns"))

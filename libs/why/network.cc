@@ -295,15 +295,14 @@ bool covers(const std::string& certified, const std::string& host) {
   return name == host || (name.starts_with("*.") && dot != host.npos && name.substr(1) == host.substr(dot));
 }
 
-// `tls` is an element of the Ingress's `spec.tls`.
-void check_certificate(Inquiry& q, const Value& ingress, const Value& tls) {
+// `object` is the Secret, or an Ingress that uses it for these hosts.
+void check_certificate(Inquiry& q, const Value& object, const std::string& secret, const json::Array& hosts) {
   constexpr std::size_t kCost = 100'000;
-  const std::string& secret = text(tls, "secretName");
   if (!q.spend(kCost)) return;
-  const auto certificate = q.source.read_certificate(ns_of(ingress), secret);
+  const auto certificate = q.source.read_certificate(ns_of(object), secret);
   const auto add = [&](Level level, std::string_view reason, const std::string& problem) {
     Finding& finding =
-        q.add(level, reason, ingress, "The certificate in the Secret " + secret + " " + problem + ".");
+        q.add(level, reason, object, "The certificate in the Secret " + secret + " " + problem + ".");
     if (certificate)
       finding
           .because("It is valid from " + format_rfc3339(certificate->validity.start_unix_ms) + " to " +
@@ -321,7 +320,7 @@ void check_certificate(Inquiry& q, const Value& ingress, const Value& tls) {
   if (certificate->validity.start_unix_ms > q.now_ms)
     return add(Level::kCause, "CertificateNotValidYet", "is not valid yet");
   Strings uncovered;
-  for (const Value& host : items(tls, "hosts")) {
+  for (const Value& host : hosts) {
     if (!q.spend(20 * certificate->dns_names.size())) return;
     if (std::ranges::none_of(certificate->dns_names,
                              [&](const std::string& name) { return covers(name, plain(host)); }))
@@ -385,6 +384,10 @@ const Value* check_backend(Inquiry& q, const Value& user, const std::string& ns,
   return nullptr;
 }
 
+void check_secret(Inquiry& q, const Value& secret) {
+  if (text(secret, "type") == "kubernetes.io/tls") check_certificate(q, secret, name_of(secret), {});
+}
+
 void check_ingress(Inquiry& q, const Value& ingress) {
   const bool lacks_class = check_class(q, ingress);
   check_route(q, ingress, at(ingress, "spec.defaultBackend"));
@@ -410,7 +413,7 @@ void check_ingress(Inquiry& q, const Value& ingress) {
                                  ns_of(ingress)));
     } else if (secret.object != nullptr) {
       if (text(*secret.object, "type") == "kubernetes.io/tls") tls_secrets.insert(name);
-      check_certificate(q, ingress, tls);
+      check_certificate(q, ingress, name, items(tls, "hosts"));
     }
   }
   if (lacks_class) return;

@@ -42,6 +42,7 @@ bool cannot_delete_pods(const Value& set);  // whether its ReplicaFailure is abo
 
 // network.cc
 void check_service(Inquiry& q, const Value& service);
+void check_secret(Inquiry& q, const Value& secret);
 void check_ingress(Inquiry& q, const Value& ingress);
 void check_api_service(Inquiry& q, const Value& api_service);
 // Examines the Service that `user` sends its requests to. Returns it if it exists and can be read.

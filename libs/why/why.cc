@@ -117,6 +117,8 @@ void apply_rules(Inquiry& q, const Value& object) {
   if (!at(object, "metadata.deletionTimestamp").is_null()) return check_deletion(q, object);
   const std::string& version = text(object, "apiVersion");
   const std::string group = has(version, "/") ? version.substr(0, version.find('/')) : "";
+  // The answer about a namespace leaves out Secrets, so they are not among the rules.
+  if (group.empty() && text(object, "kind") == "Secret") return check_secret(q, object);
   for (const auto& rule : kRules) {
     if (rule.kind == text(object, "kind") && between(rule.resource, ".", "/") == group)
       return rule.check(q, object);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails if authorization, tokens, the audit log, encryption, key rotation or TLS handshakes miss their goals by more than goal_check.py allows.
+"""Fails if authorization, tokens, the audit log, the history, encryption, key rotation or TLS handshakes miss their goals by more than goal_check.py allows.
 
 usage: security_numbers.py BUILD_DIR
 
@@ -15,13 +15,21 @@ import types
 
 from goal_check import check_goals
 from sealing_goals import measure_rotation
-from security_goals import access, allow_many_files, audit, run, started
+from security_goals import access, allow_many_files, audit, history, run, started
+
+
+def median_of_first(rows, group, options):
+    with contextlib.closing(group(options)) as results:
+        costs = [(work, number, goal) for work, number, goal in itertools.islice(results, rows) if goal]
+    yield costs[0][0], statistics.median(number for _, number, _ in costs), costs[0][2]
 
 
 def audit_cost(options):
-    with contextlib.closing(audit(options)) as results:
-        costs = [(work, number, goal) for work, number, goal in itertools.islice(results, 120) if goal]
-    yield costs[0][0], statistics.median(number for _, number, _ in costs), costs[0][2]
+    return median_of_first(120, audit, options)
+
+
+def history_cost(options):
+    return median_of_first(20, history, options)
 
 
 def sealing(options):
@@ -39,7 +47,7 @@ def handshakes(options):
 def main():
     options = types.SimpleNamespace(build=pathlib.Path(sys.argv[1]).resolve(), quick=False)
     allow_many_files()
-    for group in (access, audit_cost, sealing, handshakes):
+    for group in (access, audit_cost, history_cost, sealing, handshakes):
         check_goals(group.__name__, lambda: group(options))
 
 

@@ -31,6 +31,7 @@ class Settings:
         self.slots = [member.slot for member in cluster.members]
         self.maps = f"/api/v1/namespaces/{namespace}/configmaps"
         self.stop_writers, self.stop_watchers = threading.Event(), threading.Event()
+        self.began_unix_s = time.time()
         self.stale_reads = False  # planted bug: stale reads are recorded as linearizable
 
 

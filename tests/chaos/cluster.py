@@ -15,6 +15,7 @@ from network import ip_of, run
 
 PORT, PEER_PORT = 6443, 2380
 DISK_MIB = 96
+SPARE_MIB = 1024  # the history is recorded only if much of the disk is free. A disk loses this part before it is filled
 # These sizes are small, so that every schedule has checkpoints, log truncations and state transfers.
 STORE_FLAGS = ["--store-log-segment-bytes", 128 << 10, "--store-checkpoint-log-bytes", 256 << 10,
                "--store-keep-entries", 150]
@@ -62,9 +63,13 @@ class Member:
     def fill_disk(self):
         """Fills the disk, including space that the store frees, as other programs on the same disk would."""
         if self.filler is None:
+            self.resize_disk(max(self.disk_mib, shutil.disk_usage(self.home).used // 2**20 + 16))
             self.room = threading.Event()
             self.filler = threading.Thread(target=self.keep_full, daemon=True)
             self.filler.start()
+
+    def resize_disk(self, mib):
+        run("mount", "-o", f"remount,size={mib}m", str(self.home))
 
     def keep_full(self):
         ballast = os.open(self.home / "ballast", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
@@ -83,6 +88,7 @@ class Member:
             self.room.set()
             self.filler.join()
             self.filler = None
+            self.resize_disk(self.disk_mib + SPARE_MIB)
         (self.home / "ballast").unlink(missing_ok=True)
 
 
@@ -117,7 +123,8 @@ class Cluster:
 
     def make_disk(self, member):
         member.home.mkdir(parents=True, exist_ok=True)
-        run("mount", "-t", "tmpfs", "-o", f"size={self.disk_mib}m", "tmpfs", str(member.home))
+        run("mount", "-t", "tmpfs", "-o", f"size={self.disk_mib + SPARE_MIB}m", "tmpfs", str(member.home))
+        member.disk_mib = self.disk_mib
         self.give_authority(member)
 
     def give_authority(self, member):

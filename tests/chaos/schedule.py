@@ -16,6 +16,7 @@ from clients import Settings, Watcher, Writer
 from cluster import Cluster
 from history import WRITES, History
 from network import Network
+from recorded import check_recorded
 
 WRITERS, WATCHERS = 8, 8
 ALL_KINDS = len(nemesis.FAULTS)
@@ -117,7 +118,7 @@ class Numbers:
     def __init__(self):
         self.after = {}  # event name -> [ms]
         self.operations, self.answered, self.load_s = 0, 0, 0.0
-        self.states, self.elections, self.interrupted = 0, 0, 0
+        self.states, self.elections, self.interrupted, self.recorded = 0, 0, 0, 0
         self.levels = {True: set(), False: set()}  # the group's levels, by whether a member runs the older build
 
     def rate(self):
@@ -142,6 +143,7 @@ class Numbers:
 
     def print(self):
         print(f"{self.operations} operations; {self.answered} answered in {self.load_s:.0f} s of load: {self.rate():.0f}/s")
+        print(f"the histories of the members have {self.recorded} of the changes, counted for each member")
         print(f"{self.elections} elections; members were given the whole state {self.states} times; "
               f"{self.interrupted} copies of a large state were interrupted")
         if self.levels[True]:
@@ -177,6 +179,9 @@ def one_schedule(cluster, seed, strikes, options, numbers):
         answered = [op for op in load.history.ops if op.began < ended and op.outcome in ("ok", "refused", "failed")]
         rate = len(answered) / ((ended - began) / 1e9)
         violations = check_history(load.history)
+        wrong, recorded = check_recorded(load.settings, load.history)
+        violations += wrong
+        numbers.recorded += recorded
         numbers.after.setdefault("all healed, a write through every member", []).append(recovery_s * 1000)
         numbers.note(load.history, marks if len(strikes) == 1 else [], len(answered), (ended - began) / 1e9)
         resumed = sum(w.resumed for w in load.watchers)
@@ -311,6 +316,9 @@ def was_hard_enough(numbers, options):
     """Checks that the run did enough work for its result to be meaningful."""
     if numbers.rate() < LEAST_RATE:
         print(f"too little load to prove anything: {numbers.rate():.0f} requests/s, wanted {LEAST_RATE}")
+        return False
+    if numbers.recorded == 0:
+        print("the histories of the members have only gaps")
         return False
     if options.schedules >= ALL_KINDS and not options.only and numbers.states == 0:
         print("no member ever needed the whole state of another one")

@@ -7,10 +7,11 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
+sys.path[:0] = [str(folder) for folder in pathlib.Path(__file__).resolve().parents[:2]]
 
 from checker import check_history  # noqa: E402
 from history import Event, History, Op, Stream  # noqa: E402
+from recorded import TYPES, compare  # noqa: E402
 
 
 def good():
@@ -351,6 +352,16 @@ class Random(unittest.TestCase):
                 stream.events = [e for e in stream.events if e.revision != lost.revision]
                 stream.bookmarks = []
             self.assertTrue(check_history(history), f"seed {seed}")
+
+
+class Recorded(unittest.TestCase):
+    def test_a_change_must_be_recorded_exactly_or_lie_in_a_gap(self):
+        history = good()
+        first, *rest = sorted({(e.revision, TYPES[e.type], e.key) for stream in history.streams for e in stream.events})
+        self.assertEqual(compare(history, [first, *rest], []), [])
+        self.assertEqual(compare(history, rest, [(1, first[0])]), [])
+        for wrong in (rest, [first, first, *rest], [(first[0], "deleted", first[2]), *rest], [(*first[:2], "other"), *rest]):
+            self.assertTrue(compare(history, wrong, [(1, first[0] - 1)]), wrong)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
 from browser import Browser, check, console, has_chromium  # noqa: E402
-from goal_check import check_goals  # noqa: E402
+from goal_check import MEMORY_ALLOWANCE, check_goals  # noqa: E402
 from insight_goals import POD, PODS, QUESTIONS, Server, row, rss_mib, status  # noqa: E402
 
 ROUNDS = 7
@@ -51,6 +51,9 @@ def one_round(page, count, turn, times):
     timed("filter", f"{LOADED} && $('.row a')?.innerText.includes('{turn + 1}234')", lambda: page.press("4"))
     page.press("Enter")
     timed("open a pod", "$('.facts')", lambda: page.press("Enter"))
+    timed("open its timeline", "$('.timeline')?.innerText.includes('Created')", lambda: page.click("Timeline", ".tabs a"))
+    timed("open its YAML", "$('main textarea')?.value.includes('apiVersion')", lambda: page.click("YAML", ".tabs a"))
+    timed("open the changes", "$('.rows .updated')", lambda: page.click("Changes", "nav a"))
     page.press("/")
     page.paste(f"id-{turn + 1}77-")
     page.shows("found", ".results")
@@ -140,6 +143,7 @@ def measure(server, programs, count):
         while (idle := rss_mib(server) - unused) > 5 and time.monotonic() < deadline:
             time.sleep(1)
         row("the api-server's growth", f"{in_use:.1f} MiB in use, {idle:.1f} MiB when idle", "5 MiB when idle", idle <= 5)
+        check(idle <= 5 * MEMORY_ALLOWANCE, "the idle console takes little memory in the api-server")
         page.set_hidden(False)
         one_round(page, count, 0, {})
         check_goals("the console", lambda: times_during_changes(page))

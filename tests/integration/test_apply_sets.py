@@ -268,6 +268,22 @@ def add_node(s, name, **spec):
     patch(s, f"/api/v1/nodes/{name}", {"spec": {"taints": None, **spec}})
 
 
+def test_what_if_adds_up_quotas(s):
+    def what_if(files, code, *parts):
+        finish(apply(s, files, "--set", "shop", "--what-if"), code, *parts)
+    add_node(s, "one")
+    finish(apply(s, [workload("web", pod_spec("300m")), settings("old")], "--set", "shop"), 0)
+    created(s, CORE + "/pods", thing("Pod", "web-1", metadata={"labels": {"app": "web"}}, spec=pod_spec("300m", nodeName="one")))
+    hard = {"requests.cpu": "1", "configmaps": "3"}
+    created(s, CORE + "/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": hard}})
+    patch(s, CORE + "/resourcequotas/q/status", {"status": {"hard": hard, "used": {"requests.cpu": "300m", "configmaps": "2"}}})
+    what_if([workload("web", pod_spec("300m"), replicas=3), settings("old"), settings("a")], 0)
+    what_if([workload("web", pod_spec("300m"), replicas=4)], 1, "refused: exceeded quota: q, requested: requests.cpu=900m, left after the other objects: 700m")
+    what_if([workload("web", pod_spec("500m"), replicas=2)], 0)  # the old pod frees its share
+    what_if([workload("other", pod_spec("500m"), replicas=2), settings("a"), settings("b")], 0)  # so do pruned objects
+    what_if([settings("old"), settings("a"), settings("b")], 1, "configmap/b would be created\n  refused: exceeded quota", "1 object has a problem")
+
+
 def test_what_if(s):
     add_node(s, "one")
     add_node(s, "cordoned", unschedulable=True)

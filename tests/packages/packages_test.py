@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -21,7 +22,7 @@ from checks import Failure, check, run_tests, wait_until  # noqa: E402
 
 HOME, LIB = "/var/lib/coxswain", "/usr/lib/coxswain"
 SANDBOXED = ("api-server", "scheduler", "controller-manager", "cloud-controller-manager", "kube-proxy", "coxswain-dns", "coxswain-ingress")
-SHORT_TESTS = ("test_install", "test_up$", "test_sandboxes", "test_doctor", "test_upgrade$", "test_rollback$", "test_removal")
+SHORT_TESTS = ("test_install", "test_up$", "test_a_fault", "test_sandboxes", "test_doctor", "test_upgrade$", "test_rollback$", "test_removal")
 APT = "apt-get -y -o Dpkg::Use-Pty=0 --no-install-recommends"
 GUESTBOOK = "192.0.2.10:30080/cgi-bin/guestbook"
 # A coxctl that marks the copies of the store that it has restored or read as too new for other releases.
@@ -95,6 +96,7 @@ class Machine:
 
 
 def test_install(m):
+    m.installed_at = time.monotonic()
     said = m.sh(f"{APT} install docker.io sudo /debs/1.0/*.deb")
     check("sudo coxctl cluster up" in said, f"the installation says what to do next: {said[-500:]}")
     check(not m.sh("command -v gcc cc cmake || true"), "the machine has no compiler")
@@ -122,6 +124,18 @@ def test_up(m):
     check("ready" in m.sh("coxctl cluster logs api-server"), "the journal has the log")
     check(" Ready " in m.sh('eval "$(coxctl cluster kubeconfig)"; test -n "$KUBECONFIG"; coxctl get nodes'), "the printed kubeconfig works")
     check("has no image 'missing'" in m.sh("coxctl cluster load missing", code=1), "load looks for the image")
+    check("no extra nodes" in m.sh("coxctl cluster load coxswain/guestbook:3"), "load accepts an image of this machine")
+
+
+def test_a_fault_is_found_and_undone_within_ten_minutes(m):
+    m.sh("coxctl set image deployment/frontend frontend=coxswain/typo:1 -n guestbook", user="user")
+    wait_until("why names the image", 120, lambda: "coxswain/typo:1" in m.sh("coxctl why -n guestbook || true", user="user"), 1)
+    m.sh("coxctl undo --yes && coxctl rollout status deployment/frontend -n guestbook --timeout=120s", user="user")
+    wait_until("the pod with the wrong image is gone", 90, lambda: "typo" not in m.sh("coxctl get pods -n guestbook -o yaml"), 1)
+    m.answers()
+    seconds = time.monotonic() - m.installed_at
+    print(f"        {seconds:.0f} s after `apt install` began", flush=True)
+    check(seconds < 600, "the first ten minutes are enough")
 
 
 def test_sandboxes(m):

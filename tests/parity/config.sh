@@ -15,6 +15,7 @@ k config set-credentials sso --exec-command login --exec-api-version client.auth
 k config set-credentials old --auth-provider oidc --auth-provider-arg a=1,b=2
 k config set-context dev --cluster lab --user ann
 k config use-context nothing
+k config use dev
 k config use-context dev
 k config set-context --current --namespace shop
 view

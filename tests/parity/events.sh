@@ -15,6 +15,7 @@ k events -A --for deploy/one --no-headers
 k events --types=warning --chunk-size 1
 k events --types=normal,Warning --for pod/two -o 'jsonpath={.apiVersion} {.items[*].kind} {.items[*].involvedObject}'
 k events -o 'jsonpath={.kind} {.items[*].metadata.name}'
+k events -o yaml
 k events --types=Other 2>&1
 k events --for pod 2>&1
 k events --for pod/one -w --request-timeout=1s

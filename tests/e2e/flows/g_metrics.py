@@ -56,6 +56,8 @@ def test_top(c):
 
     wait_until("kubectl top shows plausible numbers", 90, lambda: is_plausible(c.kubectl))
     wait_until("coxctl top does, too", 90, lambda: is_plausible(lambda *arguments: coxctl(c, *arguments)))
+    for arguments in (["pod", *N], ["pod", "--containers", "--no-headers", *N]):
+        wait_until("both print the same table", 30, lambda: coxctl(c, "top", *arguments).split() == c.kubectl("top", *arguments).split())
     table = coxctl(c, "top", "pod", "--containers", "--requests", *N).replace("<none>", "-1")
     cpu, _, request, share, *memory = numbers(table, "burns")
     check([request, share, memory] == [20, cpu * 5, [0, -1]], f"the requests in {table}")
