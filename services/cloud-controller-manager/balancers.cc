@@ -12,6 +12,7 @@
 #include "libs/controllers/node_address.h"
 #include "libs/controllers/round_writes.h"
 #include "libs/controllers/status_writer.h"
+#include "services/cloud-controller-manager/restless_nodes.h"
 
 namespace coxswain::cloud {
 namespace {
@@ -101,6 +102,7 @@ class Balancers {
     const std::map<std::string, Told> told = std::exchange(told_, {});
     if (!cluster.wishes.empty()) {
       add_nodes(cluster);
+      restless_.remove_from(cluster.nodes, context_.clock.now_ms());
       const std::vector<BalancerAssignment> grants = context_.provider.ensure(cluster);
       for (std::size_t i = 0; i < grants.size(); ++i) {
         write_addresses(cluster.wishes[i].service, grants[i].addresses);
@@ -229,6 +231,7 @@ class Balancers {
   const client::Lister<EndpointSlice>& slices_;
   const client::Lister<NodeAddress>& nodes_;
   const client::Lister<Ingress>& ingresses_;
+  RestlessNodes restless_;
   std::map<std::string, Told> told_;  // by the uid of the Service
 };
 

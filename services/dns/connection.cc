@@ -113,10 +113,10 @@ bool Connection::ask_next(std::int64_t now_ms) {
     const linger at_once{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(other_.get(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
     if (::connect(other_.get(), generic(server), sizeof server) != 0 && errno != EINPROGRESS) continue;
-    begin(
-        kAsk,
-        with_length(known_.is_ours ? make_query(query_.id, {known_.alias, query_.question.type}) : message_),
-        now_ms);
+    begin(kAsk,
+          with_length(known_.is_ours ? make_query(query_.id, {known_.alias, query_.question.type})
+                                     : forwarded_query(message_, query_, query_.id)),
+          now_ms);
     return true;
   }
   return false;

@@ -237,7 +237,9 @@ TEST_CASE("TCP queries may arrive in pieces, and go to the first upstream server
   const std::string query = make_query(9, {"example.com", kA});
   send(client, framed(query).substr(0, 1));
   CHECK(is_served(node.connect(SOCK_STREAM, 3)));  // the server does not wait for the rest
-  send(client, framed(query).substr(1) + framed(kOwnQuery));
+  std::string without_recursion = query;           // the upstream server must not see what a pod has chosen
+  without_recursion[2] = 0;
+  send(client, framed(without_recursion).substr(1) + framed(kOwnQuery));
   REQUIRE(is_readable(outside));
   const Descriptor asking(::accept4(outside.get(), nullptr, nullptr, SOCK_CLOEXEC));
   REQUIRE(receive_framed(asking) == query);

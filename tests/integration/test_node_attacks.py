@@ -25,6 +25,13 @@ def add_event(s, sender, ns, name, message, context=None):
     return s.call("POST", f"/api/v1/namespaces/{ns}/events", event, sender, context).status
 
 
+def test_a_refused_pod_tells_a_node_nothing_about_its_namespace(s):
+    def refusal(account):
+        body = {"metadata": {"name": "p"}, "spec": {"serviceAccountName": account, "containers": [{"name": "c", "image": "i"}]}}
+        return s.call("POST", "/api/v1/namespaces/default/pods?dryRun=All", body, KUBELET).json()["message"]
+    equal(refusal("missing"), refusal("default"), "the answer for a missing ServiceAccount")
+
+
 def test_a_forecast_for_a_huge_node_takes_little_memory(s):
     make(s, "nodes", "", "n", status={"allocatable": {"pods": "1000000000"}})
     for metadata, image in (({}, "x" * 31_000), ({"labels": {f"{i:x}": "" for i in range(1900)}}, "x")):

@@ -293,8 +293,17 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
   return {};
 }
 
+// The errors of the other plugins would tell a node which ServiceAccounts and limits a namespace has.
+std::string refuse_early(AdmissionView& view, Operation& operation) {
+  const bool is_new_pod = operation.action == Action::kCreate && operation.group.empty() &&
+                          operation.resource == "pods" && operation.subresource.empty();
+  return is_new_pod ? refuse(view, operation) : "";
+}
+
 }  // namespace
 
-AdmissionPlugin node_restriction() { return {.name = "NodeRestriction", .order = 30, .validate = refuse}; }
+AdmissionPlugin node_restriction() {
+  return {.name = "NodeRestriction", .order = 5, .mutate = refuse_early, .validate = refuse};
+}
 
 }  // namespace coxswain::registry

@@ -25,7 +25,7 @@ constexpr std::size_t kMostAnswerBytes = 8 << 20;
 // The bounds of all runs of one request. The webhook is asked about once for each kind.
 constexpr std::int64_t kMostRequestUs = 10'000'000, kMostAskingUs = 2'000'000;
 constexpr int kMostQuestions = 100, kMostRuns = 1'000;
-constexpr int kHistoryWaitMs = 25, kMostHistoryWaits = 40;
+constexpr int kHistoryWaitMs = 5, kMostHistoryWaits = 200;
 
 const std::vector<Endpoint>& all_endpoints() {
 #define COXSWAIN_LISTED(endpoint) make_##endpoint(),

@@ -69,7 +69,31 @@ std::int64_t no_pods_before(const FailedRounds& rounds) {
   return rounds[0] + wait;
 }
 
+void FailedPods::add(const PodView& pod) {
+  // Times in objects are whole seconds, and come from the clock of the api-server.
+  if (pod.metadata.created_ms >= since_ms_ - kFirstFailureWaitMs && uids_.size() < kMost)
+    uids_.insert(pod.metadata.uid);
+}
+
+std::optional<int> FailedPods::count() const {
+  // Without any, the wait is due to an older pod, or the clocks differ.
+  return uids_.empty() || uids_.size() == kMost ? std::nullopt : std::optional<int>(uids_.size());
+}
+
+void FailureMemory::begin_count(const std::string& owner, std::int64_t now_unix_ms) {
+  const std::lock_guard lock(mutex_);
+  counts_.insert_or_assign(owner, FailedPods(now_unix_ms));
+}
+
+std::optional<int> FailureMemory::count(const std::string& owner) {
+  const std::lock_guard lock(mutex_);
+  const auto known = counts_.find(owner);
+  return known == counts_.end() ? std::nullopt : known->second.count();
+}
+
 void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& failed) {
+  if (const auto counted = counts_.find(owner); counted != counts_.end())
+    for (const auto& pod : failed) counted->second.add(*pod);
   std::map<std::string, std::vector<PodPointer>> now;
   for (const auto& pod : failed) now[place_(*pod)].push_back(pod);
   for (const auto& [name, failures] : now) {
@@ -123,6 +147,7 @@ FailedPlaces FailureMemory::remember(const std::string& owner, const std::vector
 void FailureMemory::forget(const std::string& owner) {
   const std::lock_guard lock(mutex_);
   owners_.erase(owner);
+  counts_.erase(owner);
 }
 
 }  // namespace coxswain::controllers

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,20 @@ std::int64_t no_pods_before(const FailedRounds& rounds);
 using FailedPlaces = std::map<std::string, FailedRounds>;
 inline constexpr std::size_t kMostPlaces = 10'000;  // per owner; twice the nodes of a large cluster
 
+// The pods of one ReplicaSet that have failed since it last created pods without a wait. Only their
+// replacements wait, so that a node that lets its pods fail does not hold back the pods of other nodes.
+class FailedPods {
+ public:
+  static constexpr std::size_t kMost = 1'000;
+  explicit FailedPods(std::int64_t since_unix_ms) : since_ms_(since_unix_ms) {}
+  void add(const PodView& pod);
+  std::optional<int> count() const;  // nothing: too many to count
+
+ private:
+  std::int64_t since_ms_;
+  TextSet uids_;
+};
+
 // Remembers, for each owner, when its rounds of failed pods were created. Thread-safe.
 class FailureMemory {
  public:
@@ -49,6 +64,9 @@ class FailureMemory {
   // The result contains only keys with failed pods.
   FailedPlaces remember(const std::string& owner, const std::vector<PodPointer>& pods);
   void forget(const std::string& owner);  // call it when the owner is deleted
+  // See FailedPods. The count is unknown until begin_count() is called.
+  void begin_count(const std::string& owner, std::int64_t now_unix_ms);
+  std::optional<int> count(const std::string& owner);
 
  private:
   void add(const std::string& owner, const std::vector<PodPointer>& failed);  // requires mutex_
@@ -59,6 +77,7 @@ class FailureMemory {
   std::string (*const place_)(const PodView& pod);
   std::mutex mutex_;
   TextMap<FailedPlaces> owners_;  // by key; guarded by mutex_
+  TextMap<FailedPods> counts_;    // by key; guarded by mutex_
   TextSet relabelled_;  // the uids of owned pods whose labels a client has changed; guarded by mutex_
 };
 

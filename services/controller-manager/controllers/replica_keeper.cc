@@ -75,7 +75,9 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   const bool shrinks = static_cast<int>(owned.size()) > set->spec.replicas.value_or(1);
   const auto related = shrinks ? related_per_node(*set) : std::map<std::string, int>{};
   FailedPlaces failed = failures_.remember(key, owned);
-  const ReplicaSetPlan plan = plan_replicaset(*set, owned, related, context_.clock.unix_ms(), failed[""]);
+  const ReplicaSetPlan plan =
+      plan_replicaset(*set, owned, related, context_.clock.unix_ms(), failed[""], failures_.count(key));
+  if (settled && plan.create > 0 && !plan.holds_back) failures_.begin_count(key, context_.clock.unix_ms());
   ReconcileResult managed = Requeue::none();
   const auto& meta = set->metadata;
   const client::ObjectRef ref =

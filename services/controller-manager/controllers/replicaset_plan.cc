@@ -59,7 +59,7 @@ bool more_expendable(const PodView& a, const PodView& b, const std::map<std::str
 
 ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::vector<PodPointer>& pods,
                                const std::map<std::string, int>& related_per_node, std::int64_t now_unix_ms,
-                               const FailedRounds& failed) {
+                               const FailedRounds& failed, std::optional<int> failed_pods) {
   ReplicaSetPlan plan;
   std::vector<PodPointer> active;
   plan.status.terminatingReplicas = 0;
@@ -87,11 +87,9 @@ ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::
   const int missing = wanted - static_cast<int>(active.size());
   if (missing > 0) {
     const std::int64_t wait_ms = no_pods_before(remember_failures(failed, pods)) - now_unix_ms;
-    if (wait_ms > 0) {
-      look_again(plan, wait_ms);
-    } else {
-      plan.create = std::min(missing, kBurst);
-    }
+    plan.holds_back = wait_ms > 0;
+    if (plan.holds_back) look_again(plan, wait_ms);
+    plan.create = std::clamp(missing - (plan.holds_back ? failed_pods.value_or(missing) : 0), 0, kBurst);
   }
   if (missing >= 0) return plan;
   const int surplus = std::min(-missing, kBurst);

@@ -70,6 +70,34 @@ TEST_CASE("a ReplicaSet waits before it replaces new pods that it had to release
   CHECK(count() <= 8);
 }
 
+TEST_CASE("the wait after a failed pod does not hold back the other pods") {
+  TestCluster cluster;
+  cluster.api.json(
+      "POST", kSets, 201,
+      R"({"metadata":{"name":"r"},"spec":{"replicas":2,"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},)" +
+          kSpec + "}}}");
+  cluster.run("replicaset");
+  json::Array pods;
+  const auto has_active = [&](std::size_t count) {
+    return eventually([&] {
+      pods =
+          cluster.api.json("GET", pods_in("default") + "?fieldSelector=status.phase%3DPending", 200)["items"]
+              .as_array();
+      return pods.size() == count;
+    });
+  };
+  const auto path_of = [](const json::Value& pod) {
+    return pods_in("default") + "/" + pod.get_string_path({"metadata", "name"});
+  };
+  REQUIRE(has_active(2));
+  pods[0]["status"].set("phase", "Failed");
+  cluster.api.json("PUT", path_of(pods[0]) + "/status", 200, json::write(pods[0]));
+  cluster.api.json("DELETE", path_of(pods[1]), 200);
+  // If all pods waited, both would be created together.
+  CHECK(has_active(1));
+  CHECK(has_active(2));
+}
+
 TEST_CASE("a ReplicaSet at once replaces pods that a user takes away") {
   TestCluster cluster;
   cluster.api.json(

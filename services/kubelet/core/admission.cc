@@ -164,17 +164,27 @@ std::size_t mounts_of(const v1::Pod& pod) {
   return out;
 }
 
+// No ResourceQuota counts these budgets, so one namespace may take only three quarters of what the others
+// leave.
+std::optional<Rejection> over_budget(const std::string& resource, std::size_t PodRoom::*amount,
+                                     std::size_t most, const PodRoom& room,
+                                     const std::map<std::string, PodRoom>& others) {
+  std::size_t own = 0, foreign = 0;
+  for (const auto& [uid, other] : others) (other.ns == room.ns ? own : foreign) += other.*amount;
+  const std::size_t share = (most - std::min(most, foreign)) * 3 / 4;
+  if (own + room.*amount <= share) return std::nullopt;
+  return Rejection{"OutOf" + resource, "Node didn't have enough resource: " + resource +
+                                           ", requested: " + std::to_string(room.*amount) +
+                                           ", used by this namespace: " + std::to_string(own) +
+                                           ", its share: " + std::to_string(share)};
+}
+
 // Each mount on the host slows down the start of every container, and the kernel allows 100,000 mounts. Pods
 // with few mounts are exempt, so that large pods cannot keep them off the node.
 std::optional<Rejection> too_many_mounts(const PodRoom& room, const std::map<std::string, PodRoom>& others) {
   constexpr std::size_t kFewMounts = 32, kMostMountsOfNode = 4'000;
   if (room.mounts <= kFewMounts) return std::nullopt;
-  std::size_t used = 0;
-  for (const auto& [uid, other] : others) used += other.mounts;
-  if (used + room.mounts <= kMostMountsOfNode) return std::nullopt;
-  return Rejection{"OutOfmounts", "Node didn't have enough resource: mounts, requested: " +
-                                      std::to_string(room.mounts) + ", used: " + std::to_string(used) +
-                                      ", capacity: " + std::to_string(kMostMountsOfNode)};
+  return over_budget("mounts", &PodRoom::mounts, kMostMountsOfNode, room, others);
 }
 
 }  // namespace
@@ -189,14 +199,7 @@ std::size_t most_containers(std::int64_t memory_bytes) {
 std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t memory_bytes,
                                              const std::map<std::string, PodRoom>& others) {
   if (room.containers <= kFewContainers) return std::nullopt;
-  std::size_t used = 0;
-  for (const auto& [uid, other] : others) used += other.containers;
-  const std::size_t most = most_containers(memory_bytes);
-  if (used + room.containers <= most) return std::nullopt;
-  return Rejection{
-      "OutOfcontainers",
-      "Node didn't have enough resource: containers, requested: " + std::to_string(room.containers) +
-          ", used: " + std::to_string(used) + ", capacity: " + std::to_string(most)};
+  return over_budget("containers", &PodRoom::containers, most_containers(memory_bytes), room, others);
 }
 
 PodRoom room_of(const v1::Pod& pod) {
@@ -206,6 +209,7 @@ PodRoom room_of(const v1::Pod& pod) {
   out.containers = pod.spec.containers.size() + pod.spec.ephemeralContainers.size() +
                    static_cast<std::size_t>(std::count_if(init.begin(), init.end(), api::is_sidecar));
   out.mounts = mounts_of(pod);
+  out.ns = pod.metadata.namespace_;
   return out;
 }
 

@@ -41,6 +41,7 @@ struct PodRoom {
   std::size_t forwarded_ports = 0;  // host ports that the runtime must forward
   std::size_t containers = 0;       // containers that run at the same time
   std::size_t mounts = 0;           // host mounts for the pod's volumes
+  std::string ns;
 };
 PodRoom room_of(const v1::Pod& pod);
 std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t memory_bytes,

@@ -290,12 +290,16 @@ TEST_CASE("a node limits its containers, but pods with few containers are exempt
     return why ? why->reason + " " + why->message : "";
   };
   std::map<std::string, PodRoom> others;
-  for (int i = 0; i < 3; ++i) others[std::to_string(i)] = room_of(pod_with_containers(100));
+  for (int i = 0; i < 2; ++i) others[std::to_string(i)] = room_of(pod_with_containers(100));
   CHECK(reason(100, others) == "");
-  others["3"] = room_of(pod_with_containers(96));
+  others["2"] = room_of(pod_with_containers(96));
   CHECK(reason(5, others) ==
-        "OutOfcontainers Node didn't have enough resource: containers, requested: 5, used: 396, capacity: "
-        "400");
+        "OutOfcontainers Node didn't have enough resource: containers, requested: 5, used by this namespace: "
+        "296, its share: 300");
+  std::map<std::string, PodRoom> foreign = others;
+  for (auto& [uid, room] : foreign) room.ns = "hostile";
+  CHECK(reason(78, foreign) == "");
+  CHECK(reason(79, foreign) != "");
   CHECK(reason(4, others) == "");
   CHECK(reason(100, others, "64Gi") == "");
 
@@ -319,11 +323,12 @@ TEST_CASE("a node limits its mounts, but pods with few mounts are exempt") {
     return why ? why->reason + " " + why->message : "";
   };
   const std::string in_memory = R"("emptyDir":{"medium":"Memory"})";
-  for (int i = 0; i < 7; ++i) others[std::to_string(i)] = room_of(pod_with_volumes(500, in_memory));
+  for (int i = 0; i < 5; ++i) others[std::to_string(i)] = room_of(pod_with_volumes(500, in_memory));
   CHECK(reason(pod_with_volumes(500, in_memory)) == "");
   others["7"] = room_of(pod_with_volumes(500, in_memory));
   const std::string refused =
-      "OutOfmounts Node didn't have enough resource: mounts, requested: 33, used: 4000, capacity: 4000";
+      "OutOfmounts Node didn't have enough resource: mounts, requested: 33, used by this namespace: 3000, "
+      "its share: 3000";
   for (const char* source : {in_memory.c_str(), R"("secret":{})", R"("projected":{})", R"("image":{})",
                              R"("persistentVolumeClaim":{})"}) {
     CAPTURE(source);

@@ -374,8 +374,12 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
       volumes_.release_sub_paths(entry.pod->metadata.uid, c->name);
       health_.failed(spec.error());
       pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
+      // The pauses of a pod's containers add up, because their costs do.
+      const std::int64_t rest = rest_ms(system_clock().now_ms() - began, kMostRetryMs);
+      entry.rests_until_ms =
+          std::min(std::max(entry.rests_until_ms, now_ms()) + rest, now_ms() + 4 * kMostRetryMs);
       entry.start_failed(c->name, "CreateContainerConfigError", spec.error().message,
-                         now_ms() + pause_ms(system_clock().now_ms() - began));
+                         std::max(entry.rests_until_ms, now_ms() + kRetryMs));
       entry.memory.notes[c->name].image = ImageStep::kUnknown;  // the image may be rebuilt meanwhile
       return true;
     }

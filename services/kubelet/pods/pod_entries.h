@@ -64,9 +64,10 @@ struct PodEntry {
   // point to another image by the time the container starts.
   std::map<std::string, std::string> image_ids;
   std::map<std::string, Removal> removals;  // failed removals, by container id
-  std::int64_t log_reading_ms = 0;          // see LogKeeper::keep()
-  bool forgetting = false;                  // containers are being removed: no more statuses
-  bool keeps_status = false;                // like `forgetting`, until the API has the final status
+  std::int64_t rests_until_ms = 0;  // the end of the pauses after containers with a faulty configuration
+  std::int64_t log_reading_ms = 0;  // see LogKeeper::keep()
+  bool forgetting = false;          // containers are being removed: no more statuses
+  bool keeps_status = false;        // like `forgetting`, until the API has the final status
   bool watching = false;
   std::int64_t volumes_rest_until_ms = 0;            // no volume refresh before this time of system_clock()
   bool volumes_are_usable = false;                   // the volumes were prepared for the current sandbox

@@ -82,11 +82,12 @@ export default async function (place, {target, signal, changes}) {
       past?.next && `"coxctl events ${target.kind.name.toLowerCase()}/${target.name} --since 7d --limit 2000" may have older events.`,
       history?.gaps?.length && 'The history has gaps.'].filter(Boolean).join(' '));
   }, alert.show);
-  // This search reads days of the history, so it runs less often, and the tab does not wait for it.
-  poll(signal, 15_000, async signal => {
+  // This search reads days of the history, so it runs less often. It begins late, so that it neither slows down
+  // the first view, nor runs for a user who only passes through the tab.
+  timeline.first.then(() => setTimeout(() => poll(signal, 15_000, async signal => {
     past = await insight('timeline', {...queryOf(target), since: '7d', limit: MOST_EVENTS}, signal);
     timeline.soon();
-  });
+  }), 300));
   changes.addEventListener('acted', timeline.now);
   put(place, h('.tools', notes, toggle('Show changes of the status', false, pressed => (showsStatus = pressed, timeline.now()))), alert, list);
 }
