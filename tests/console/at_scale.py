@@ -20,6 +20,7 @@ from goal_check import MEMORY_ALLOWANCE, check_goals  # noqa: E402
 from insight_goals import POD, PODS, QUESTIONS, Server, row, rss_mib, status  # noqa: E402
 
 ROUNDS = 7
+PAUSE_S = 0.15  # before each interaction; a person needs longer to see the previous result
 # Resolves `took` after the next input event, when a frame shows the condition.
 STOPWATCH = """void (window.took = new Promise(done => {
   const listening = new AbortController(), $ = selector => document.querySelector(selector);
@@ -34,6 +35,7 @@ LOADED = "$('.table')?.ariaBusy === 'false'"
 
 def one_round(page, count, turn, times):
     def timed(name, condition, act):
+        time.sleep(PAUSE_S)
         page.run(STOPWATCH % condition)
         act()
         times.setdefault(name, []).append(page.run("took"))

@@ -260,7 +260,7 @@ def test_a_timeline_has_expired_events_and_those_of_pods(t):
 
 
 def test_older_changes_are_on_the_next_page(t):
-    for name in ["paged-first"] + [f"paged-{number}" for number in range(99)] + ["paged-last"]:
+    for name in ["paged-first"] + [f"paged-{number}" for number in range(49)] + ["paged-last"]:
         t.shop.make("/api/v1/namespaces/default/serviceaccounts", name)
     t.page.go("#/changes")
     t.page.shows("paged-last")

@@ -60,8 +60,8 @@ function changeEntry(target, change, takeBack) {
 
 export default async function (place, {target, signal, changes}) {
   const alert = alertBox(), list = h('section.card'), notes = h('p.muted.grow');
-  const [mayPatch, mayCreate] = await Promise.all([may('patch', target), may('create', {...target, name: ''})]);
-  let showsStatus = false, past = null;
+  const permissions = Promise.all([may('patch', target), may('create', {...target, name: ''})]);
+  let showsStatus = false, past = null, mayPatch, mayCreate;
 
   function reversalOf(change, newest) {
     const fits = newest.type === 'deleted' ? mayCreate && change === newest : mayPatch && change.type === 'updated' && isByUser(change);
@@ -72,6 +72,7 @@ export default async function (place, {target, signal, changes}) {
 
   const timeline = poll(signal, 3000, async signal => {
     const [history, events] = await Promise.all([insight('history', {...queryOf(target), limit: 100}, signal).catch(absent), loadEvents(target, signal).catch(absent)]);
+    [mayPatch, mayCreate] = await permissions;
     const versions = (history?.items ?? []).filter(change => showsStatus || change.author?.subresource !== 'status');
     const newestFirst = (a, b) => Date.parse(b.time) - Date.parse(a.time);
     const entries = [...versions.map(change => changeEntry(target, change, reversalOf(change, history.items[0]))),
@@ -90,4 +91,5 @@ export default async function (place, {target, signal, changes}) {
   }), 300));
   changes.addEventListener('acted', timeline.now);
   put(place, h('.tools', notes, toggle('Show changes of the status', false, pressed => (showsStatus = pressed, timeline.now()))), alert, list);
+  await timeline.first;
 }

@@ -17,7 +17,7 @@ export default function (place, {query: {deleted, upto}, signal, setTitle}) {
   put(place, h('header.title', h('.grow', h('h1', 'Changes'), h('p.lead', 'Who has changed what, the newest first.')),
     toggle('Only deletions', Boolean(deleted), pressed => location.hash = scopedHref(['changes'], {deleted: pressed}))), alert, list);
   poll(signal, 5000, async signal => {
-    const {items, next, problem} = await insight('changes', {namespace: scope.namespace, deleted, upto, limit: 100}, signal);
+    const {items, next, problem} = await insight('changes', {namespace: scope.namespace, deleted, upto, limit: 50}, signal);
     update(list, problem && h('p.note', problem), items.length ? h('ul.rows', items.map(changeRow)) : empty('No changes are recorded here'),
       next && h('a.button', {href: scopedHref(['changes'], {deleted, upto: next})}, 'Older changes'));
   }, alert.show);

@@ -46,8 +46,8 @@ export default async function (place, context) {
     ...Object.fromEntries(TABS.flatMap(one => [...one.keys].map(key => [key, () => location.hash = tabHref(one)]))),
   });
 
-  // The tree reads all objects of the namespace, so the facts of the summary come first.
-  if (tab.name === 'summary') await afterDrawing(mounted);
+  // The tree reads all objects of the namespace, so the tab comes first.
+  await afterDrawing(mounted);
   if (signal.aborted) return;
   const tree = poll(signal, 2000, async signal => {
     const answer = await insight('tree', {...queryOf(target), children: 8}, signal), {level, reason} = answer.root.health;
