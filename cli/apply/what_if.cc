@@ -1,6 +1,7 @@
 // `apply --what-if`. The report is made as JSON, which -o prints, and then turned into text.
 #include <algorithm>
 #include <ranges>
+#include <span>
 
 #include "cli/apply/commands.h"
 #include "cli/apply/field_changes.h"
@@ -142,24 +143,35 @@ std::vector<QuotaTotals> future_quotas(Applier& applier, const ApplyPlan& plan, 
   };
   for (const ApplyStep& step : plan.pruned | std::views::filter(is_quota)) by_name.erase(step.item.name);
   for (const ApplyStep& step : plan.steps | std::views::filter(is_quota)) {
-    if (!step.applied.after.is_null()) by_name[step.item.name] = step.applied.after;
+    if (step.applied.after.is_null()) continue;
+    by_name[step.item.name] = step.applied.after;
+    if (api::adds_limits(step.applied.before, step.applied.after.find_path({"spec", "hard"})))
+      complain("The existing objects were not counted for the new limits of " +
+               printable_line(step.item.label()) + ".\n");
   }
   std::vector<QuotaTotals> quotas;
   for (auto& [name, quota] : by_name) quotas.emplace_back(std::move(quota));
   return quotas;
 }
 
-// The pods that go away because their workload is pruned, or gets a new template.
-json::Array replaced_pods(Applier& applier, const ApplyStep& step) {
-  const auto pods = new_pods_of(step.applied.before, step.applied.after);
-  const json::Value* selector = step.applied.before.find_path({"spec", "selector"});
+// The pods that go away because their workload is pruned, shrinks, or gets a new template.
+json::Array leaving_pods(Applier& applier, const ApplyStep& step) {
+  const auto& [before, after, operation] = step.applied;
+  const auto pods = new_pods_of(before, after);
+  const auto replicas = [](const json::Value& one) {
+    return json::member_or_null(one, "spec").get_int("replicas");
+  };
+  const bool all_leave = after.is_null() || (pods && !pods->replaces.is_null());
+  const std::int64_t most = all_leave ? INT64_MAX : replicas(before) - replicas(after);
+  const Result<std::string> selector = pod_selector_of(before);
   json::Array found;
-  if (selector == nullptr || (!step.applied.after.is_null() && (!pods || pods->replaces.is_null())))
-    return found;
-  if (const Result<std::string> text = pod_selector_of(step.applied.before);
-      text.ok() && step.item.kind->kind != "Service")
-    static_cast<void>(applier.api().for_each(client::kPods, step.item.ns, {.label_selector = *text},
-                                             [&](json::Value pod) { found.push_back(std::move(pod)); }));
+  if (most <= 0 || !selector.ok() || before.find_path({"spec", "template"}) == nullptr) return found;
+  static_cast<void>(applier.api().for_each(
+      client::kPods, step.item.ns, {.label_selector = *selector}, [&](json::Value pod) {
+        const std::string phase = pod.get_string_path({"status", "phase"});
+        if (std::ssize(found) < most && phase != "Failed" && phase != "Succeeded")
+          found.push_back(std::move(pod));
+      }));
   return found;
 }
 
@@ -168,28 +180,40 @@ void add_up_quotas(Applier& applier, const ApplyPlan& plan, const json::Array& a
                    json::Array& entries) {
   const api::QuotaKind pods("", "pods");
   std::map<std::string, std::vector<QuotaTotals>> by_namespace;
-  const auto charge = [&](const ApplyStep& step, const json::Value& pod, json::Value& entry) {
-    if (step.item.ns.empty() || step.refusal || step.applied.before == step.applied.after) return;
+  const auto quotas_of = [&](const ApplyStep& step) -> std::span<QuotaTotals> {
+    if (step.item.ns.empty() || step.refusal || step.applied.before == step.applied.after) return {};
     const auto [known, is_new] = by_namespace.try_emplace(step.item.ns);
     if (is_new) known->second = future_quotas(applier, plan, step.item.ns);
-    if (known->second.empty()) return;
-    const api::QuotaKind kind(step.item.kind->info().group, step.item.kind->info().plural);
-    const json::Array replaced = replaced_pods(applier, step);
-    const json::Value& report = json::member_or_null(entry, "pods");
+    return known->second;
+  };
+  const auto kind_of = [](const ApplyStep& step) {
+    return api::QuotaKind(step.item.kind->info().group, step.item.kind->info().plural);
+  };
+  // Controllers try again, so a new pod also gets the room that a later object frees.
+  for (const auto* steps : {&plan.pruned, &plan.steps}) {
+    for (const ApplyStep& step : *steps) {
+      const json::Array leaving = quotas_of(step).empty() ? json::Array() : leaving_pods(applier, step);
+      for (QuotaTotals& quota : quotas_of(step)) {
+        for (const json::Value& old : leaving) quota.add(pods, old, -1);
+        if (steps == &plan.pruned) quota.add(kind_of(step), step.applied.before, -1);
+        quota.settle();
+      }
+    }
+  }
+  for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+    const ApplyStep& step = plan.steps[i];
+    const json::Value& report = json::member_or_null(entries[i], "pods");
     const std::int64_t count =
         report.get_int("count", json::member_or_null(report, "placement").get_int("placed"));
-    for (QuotaTotals& quota : known->second) {
-      quota.add(kind, step.applied.before, -1);
-      quota.add(kind, step.applied.after, 1);
-      if (const std::string refusal = quota.settle(); !refusal.empty()) entry.set("refusal", refusal);
-      for (const json::Value& old : replaced) quota.add(pods, old, -1);
-      if (step.item.kind->kind != "Pod") quota.add(pods, pod, count);
-      if (const std::string refusal = quota.settle(); !refusal.empty()) entry["pods"].set("refusal", refusal);
+    for (QuotaTotals& quota : quotas_of(step)) {
+      quota.add(kind_of(step), step.applied.before, -1);
+      quota.add(kind_of(step), step.applied.after, 1);
+      if (const std::string refusal = quota.settle(); !refusal.empty()) entries[i].set("refusal", refusal);
+      if (step.item.kind->kind != "Pod") quota.add(pods, admitted[i], count);
+      if (const std::string refusal = quota.settle(); !refusal.empty())
+        entries[i]["pods"].set("refusal", refusal);
     }
-  };
-  json::Value no_entry = json::Value::object();
-  for (const ApplyStep& step : plan.pruned) charge(step, {}, no_entry);
-  for (std::size_t i = 0; i < plan.steps.size(); ++i) charge(plan.steps[i], admitted[i], entries[i]);
+  }
 }
 
 void print_report_line(int depth, const std::string& text, Colour colour = Colour::kNone) {

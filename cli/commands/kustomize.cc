@@ -54,7 +54,8 @@ Command kustomize_command() {
                      {.show_default = true, .offer = Offer::kFiles}},
                     {"-o,--output", &o->output, "Write to this file", {.offer = Offer::kFiles}},
                     {"--enable-helm", &o->enables_helm,
-                     "Let `helmCharts` run Helm, which may download charts into the folder"},
+                     "Let `helmCharts` run Helm. The kustomization can then download charts and run Helm's "
+                     "plugins, so you must trust it"},
                     {"--helm-command", &o->helm_command, "The program of Helm", {.show_default = true}},
                     {"--helm-kube-version", &o->kube_version,
                      "The version of Kubernetes that the charts see"},

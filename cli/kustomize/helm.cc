@@ -35,9 +35,9 @@ Result<Words> values_of_chart(const Kustomization& k, const Value& chart, const 
   const Value* inline_values = chart.find("valuesInline");
   Words values;
   if (inline_values != nullptr && !inline_values->is_null()) values.push_back(json::write(*inline_values));
-  // Helm reads the chart's own values first, so they are needed only if they must win.
-  const bool file_wins = merge == "merge" && !values.empty();
-  if ((!file.empty() || file_wins) && (merge != "replace" || values.empty())) {
+  // This read also keeps a kustomization from printing the values of a chart outside of its folder.
+  const bool file_wins = merge == "merge";
+  if (merge != "replace" || values.empty()) {
     COX_ASSIGN_OR_RETURN(std::string text, k.read(file.empty() ? path + "/values.yaml" : file));
     values.insert(file_wins ? values.end() : values.begin(), std::move(text));
   }
@@ -70,6 +70,10 @@ Result<std::string> render_chart(const Kustomization& k, Value chart, const std:
   if (!files.find(path).ok()) {
     if (repository.empty())
       return wrong("there is no chart at " + path + ": put it there, or name its `repo`");
+    if (files.restricted && (!path.starts_with(folder + "/") || (path + "/").contains("/../")))
+      return make_error(ErrorCode::kPermissionDenied,
+                        "security: a chart may not be downloaded to " + path + ", which is outside of " +
+                            folder + ". Change chartHome, or add --load-restrictor LoadRestrictionsNone");
     call.arguments = arguments_to_pull(chart, home);
     COX_RETURN_IF_ERROR(files.run_helm(call));
   }

@@ -300,6 +300,14 @@ void check_certificate(Inquiry& q, const Value& object, const std::string& secre
   constexpr std::size_t kCost = 100'000;
   if (!q.spend(kCost)) return;
   const auto certificate = q.source.read_certificate(ns_of(object), secret);
+  Strings uncovered;
+  for (const Value& host : hosts) {
+    if (!certificate) break;
+    if (!q.spend(20 * certificate->dns_names.size())) return;
+    if (std::ranges::none_of(certificate->dns_names,
+                             [&](const std::string& name) { return covers(name, plain(host)); }))
+      uncovered.push_back(plain(host));
+  }
   const auto add = [&](Level level, std::string_view reason, const std::string& problem) {
     Finding& finding =
         q.add(level, reason, object, "The certificate in the Secret " + secret + " " + problem + ".");
@@ -309,6 +317,9 @@ void check_certificate(Inquiry& q, const Value& object, const std::string& secre
                    format_rfc3339(certificate->validity.end_unix_ms) + ".")
           .because(certificate->dns_names.empty() ? "It has no DNS name."
                                                   : "It is for " + listed(certificate->dns_names) + ".")
+          .because(hosts.empty() || !uncovered.empty()
+                       ? ""
+                       : "That covers the hosts for which the Ingress uses it.")
           .because(certificate->issuer.empty() ? "" : "Its issuer is " + certificate->issuer + ".");
     finding.step(
         "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
@@ -319,13 +330,6 @@ void check_certificate(Inquiry& q, const Value& object, const std::string& secre
     return add(Level::kCause, "CertificateExpired", "has expired");
   if (certificate->validity.start_unix_ms > q.now_ms)
     return add(Level::kCause, "CertificateNotValidYet", "is not valid yet");
-  Strings uncovered;
-  for (const Value& host : hosts) {
-    if (!q.spend(20 * certificate->dns_names.size())) return;
-    if (std::ranges::none_of(certificate->dns_names,
-                             [&](const std::string& name) { return covers(name, plain(host)); }))
-      uncovered.push_back(plain(host));
-  }
   if (!uncovered.empty())
     return add(Level::kCause, "CertificateForOtherHosts", "is not for " + listed(uncovered));
   if (pki::ends_soon(certificate->validity, q.now_ms))

@@ -281,6 +281,7 @@ def test_what_if_adds_up_quotas(s):
     what_if([workload("web", pod_spec("300m"), replicas=4)], 1, "refused: exceeded quota: q, requested: requests.cpu=900m, left after the other objects: 700m")
     what_if([workload("web", pod_spec("500m"), replicas=2)], 0)  # the old pod frees its share
     what_if([workload("other", pod_spec("500m"), replicas=2), settings("a"), settings("b")], 0)  # so do pruned objects
+    what_if([workload("other", pod_spec("500m"), replicas=2), workload("web", pod_spec("300m"), replicas=0)], 0)  # and a smaller workload
     what_if([settings("old"), settings("a"), settings("b")], 1, "configmap/b would be created\n  refused: exceeded quota", "1 object has a problem")
 
 

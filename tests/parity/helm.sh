@@ -31,6 +31,9 @@ render 'kubeVersion: 1.30.1' --helm-kube-version 1.31.0 --helm-api-versions x/v1
 render 'skipTests: true' --helm-kube-version 1.31.0
 k kustomize app
 render 'valuesFile: ../outside.yaml'
+cp -r app/charts outside
+echo '{helmGlobals: {chartHome: ../outside}, helmCharts: [{name: web, releaseName: r}]}' >app/kustomization.yaml
+k kustomize app --enable-helm --helm-command "$helm"
 
 # A chart in a repository is downloaded once.
 "$helm" package app/charts/web >/dev/null

@@ -72,12 +72,13 @@ std::int64_t no_pods_before(const FailedRounds& rounds) {
 void FailedPods::add(const PodView& pod) {
   // Times in objects are whole seconds, and come from the clock of the api-server.
   if (pod.metadata.created_ms >= since_ms_ - kFirstFailureWaitMs && uids_.size() < kMost)
-    uids_.insert(pod.metadata.uid);
+    unreplaced_ += uids_.insert(pod.metadata.uid).second;
 }
 
-std::optional<int> FailedPods::count() const {
+std::optional<int> FailedPods::count(int missing) {
+  unreplaced_ = std::clamp(missing, 0, unreplaced_);  // a node can let a pod fail after it was replaced
   // Without any, the wait is due to an older pod, or the clocks differ.
-  return uids_.empty() || uids_.size() == kMost ? std::nullopt : std::optional<int>(uids_.size());
+  return uids_.empty() || uids_.size() == kMost ? std::nullopt : std::optional(unreplaced_);
 }
 
 void FailureMemory::begin_count(const std::string& owner, std::int64_t now_unix_ms) {
@@ -85,10 +86,10 @@ void FailureMemory::begin_count(const std::string& owner, std::int64_t now_unix_
   counts_.insert_or_assign(owner, FailedPods(now_unix_ms));
 }
 
-std::optional<int> FailureMemory::count(const std::string& owner) {
+std::optional<int> FailureMemory::count(const std::string& owner, int missing) {
   const std::lock_guard lock(mutex_);
   const auto known = counts_.find(owner);
-  return known == counts_.end() ? std::nullopt : known->second.count();
+  return known == counts_.end() ? std::nullopt : known->second.count(missing);
 }
 
 void FailureMemory::add(const std::string& owner, const std::vector<PodPointer>& failed) {

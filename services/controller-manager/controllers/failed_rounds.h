@@ -44,11 +44,13 @@ class FailedPods {
   static constexpr std::size_t kMost = 1'000;
   explicit FailedPods(std::int64_t since_unix_ms) : since_ms_(since_unix_ms) {}
   void add(const PodView& pod);
-  std::optional<int> count() const;  // nothing: too many to count
+  // Returns how many of the `missing` pods wait, or nothing if too many have failed to count them.
+  std::optional<int> count(int missing);
 
  private:
   std::int64_t since_ms_;
   TextSet uids_;
+  int unreplaced_ = 0;
 };
 
 // Remembers, for each owner, when its rounds of failed pods were created. Thread-safe.
@@ -66,7 +68,7 @@ class FailureMemory {
   void forget(const std::string& owner);  // call it when the owner is deleted
   // See FailedPods. The count is unknown until begin_count() is called.
   void begin_count(const std::string& owner, std::int64_t now_unix_ms);
-  std::optional<int> count(const std::string& owner);
+  std::optional<int> count(const std::string& owner, int missing);
 
  private:
   void add(const std::string& owner, const std::vector<PodPointer>& failed);  // requires mutex_

@@ -74,9 +74,12 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   // The pods per node matter only for a scale-down, and counting them means reading the sibling sets.
   const bool shrinks = static_cast<int>(owned.size()) > set->spec.replicas.value_or(1);
   const auto related = shrinks ? related_per_node(*set) : std::map<std::string, int>{};
+  const int missing =
+      set->spec.replicas.value_or(1) -
+      static_cast<int>(std::ranges::count_if(owned, [](const PodPointer& pod) { return pod->active(); }));
   FailedPlaces failed = failures_.remember(key, owned);
-  const ReplicaSetPlan plan =
-      plan_replicaset(*set, owned, related, context_.clock.unix_ms(), failed[""], failures_.count(key));
+  const ReplicaSetPlan plan = plan_replicaset(*set, owned, related, context_.clock.unix_ms(), failed[""],
+                                              failures_.count(key, missing));
   if (settled && plan.create > 0 && !plan.holds_back) failures_.begin_count(key, context_.clock.unix_ms());
   ReconcileResult managed = Requeue::none();
   const auto& meta = set->metadata;

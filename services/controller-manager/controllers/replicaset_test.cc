@@ -1,6 +1,7 @@
 #include <chrono>
 #include <thread>
 
+#include "services/controller-manager/controllers/failed_rounds.h"
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -96,6 +97,19 @@ TEST_CASE("the wait after a failed pod does not hold back the other pods") {
   // If all pods waited, both would be created together.
   CHECK(has_active(1));
   CHECK(has_active(2));
+}
+
+TEST_CASE("a pod that fails after it was replaced holds back no other pod") {
+  FailedPods failed(0);
+  PodView pod;
+  pod.metadata.uid = "late";
+  failed.add(pod);
+  CHECK(failed.count(0) == 0);
+  failed.add(pod);
+  CHECK(failed.count(1) == 0);
+  pod.metadata.uid = "next";
+  failed.add(pod);
+  CHECK(failed.count(2) == 1);
 }
 
 TEST_CASE("a ReplicaSet at once replaces pods that a user takes away") {

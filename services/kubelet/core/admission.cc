@@ -169,8 +169,12 @@ std::size_t mounts_of(const v1::Pod& pod) {
 std::optional<Rejection> over_budget(const std::string& resource, std::size_t PodRoom::*amount,
                                      std::size_t most, const PodRoom& room,
                                      const std::map<std::string, PodRoom>& others) {
-  std::size_t own = 0, foreign = 0;
-  for (const auto& [uid, other] : others) (other.ns == room.ns ? own : foreign) += other.*amount;
+  std::map<std::string_view, std::size_t> used;  // by namespace
+  for (const auto& [uid, other] : others) used[other.ns] += other.*amount;
+  const std::size_t own = std::exchange(used[room.ns], 0);
+  std::size_t foreign = 0;
+  // With small pods, which are exempt, a namespace can exceed its share.
+  for (const auto& [ns, sum] : used) foreign += std::min(sum, most * 3 / 4);
   const std::size_t share = (most - std::min(most, foreign)) * 3 / 4;
   if (own + room.*amount <= share) return std::nullopt;
   return Rejection{"OutOf" + resource, "Node didn't have enough resource: " + resource +

@@ -300,6 +300,8 @@ TEST_CASE("a node limits its containers, but pods with few containers are exempt
   for (auto& [uid, room] : foreign) room.ns = "hostile";
   CHECK(reason(78, foreign) == "");
   CHECK(reason(79, foreign) != "");
+  foreign["0"].containers += 200;  // in small pods
+  CHECK(reason(75, foreign) == "");
   CHECK(reason(4, others) == "");
   CHECK(reason(100, others, "64Gi") == "");
 

@@ -79,6 +79,19 @@ TEST_CASE("hostile pods: a container that exceeds a limit of the runtime is not 
   CHECK(node.runtime.id_of("c").empty());
 }
 
+TEST_CASE("hostile pods: changes of a ConfigMap do not shorten the pauses after a costly configuration") {
+  Node node;
+  node.runtime.refuses_containers = true;
+  node.runtime.check_takes = std::chrono::milliseconds(40);  // each check earns a pause of at least 2 s
+  node.run(pod_with_containers(8, kServe));
+  REQUIRE(node.eventually([&] { return node.runtime.checks == 8; }));
+  node.clock.advance_ms(3'000);
+  node.manager->references_changed("default");
+  node.settle();
+  CHECK(node.runtime.checks <= 9);
+  CHECK(node.eventually([&] { return node.runtime.checks >= 16; }, 2'000));
+}
+
 TEST_CASE("hostile pods: probes do not keep the version of the pod with which their container began") {
   constexpr int kContainers = 8;
   Node node;

@@ -201,8 +201,11 @@ void PodManager::references_changed(const std::string& ns) {
     entries_.post(pod->metadata.uid, "references", [](PodEntry& e) {
       e.memory.volumes_ready = false;  // preparing the volumes again refreshes their files
       e.memory.volumes.retry_at_ms = 0;
+      // Only the long pauses of a costly pod outlast a change, so that an ordinary one starts at once.
+      constexpr std::int64_t kForgivenMs = 10'000;
       for (auto& [name, note] : e.memory.notes) {
-        if (note.reason == "CreateContainerConfigError") note.retry_at_ms = 0;
+        if (note.reason == "CreateContainerConfigError")
+          note.retry_at_ms = std::max<std::int64_t>(0, e.rests_until_ms - kForgivenMs);
       }
     });
   }

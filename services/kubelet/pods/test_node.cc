@@ -13,6 +13,8 @@ Result<void> WatchedRuntime::kill(const std::string& id) {
 }
 
 Result<void> WatchedRuntime::check_container(const ContainerSpec&, const ImageInfo&) const {
+  ++checks;
+  std::this_thread::sleep_for(check_takes);
   if (refuses_containers) return make_error(ErrorCode::kInvalidArgument, "the container is refused");
   return {};
 }

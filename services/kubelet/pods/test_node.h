@@ -43,7 +43,8 @@ struct WatchedRuntime : FakeRuntime {
   std::string name(const std::string& id);
   std::atomic<bool> refuses_containers = false;
   std::atomic<bool> refuses_starts = false;
-  std::chrono::milliseconds list_takes{0};
+  std::chrono::milliseconds list_takes{0}, check_takes{0};
+  mutable std::atomic<int> checks = 0;
   std::function<void()> before_signal;
   std::function<void(const std::stop_token&)> before_pull;
   std::function<void(const std::string&container)> before_start, before_remove;

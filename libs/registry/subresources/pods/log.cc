@@ -64,10 +64,10 @@ struct LogStream : http::BlockingStream {
 // The client names the node of a deleted pod, so an error must not tell it anything about that node.
 void refuse_log(const CallPtr& call, const api::Status& status) {
   if (!is_of_deleted_pod(*call)) return respond_status(call, status);
-  respond_status(
-      call,
-      api::bad_request("the node cannot be reached, or does not have this log. It keeps the logs of deleted "
-                       "pods for a day, as far as they fit into 16 MiB, and until its kubelet restarts"));
+  respond_status(call, api::bad_request(
+                           "the node cannot be reached, or does not have this log. If the pod is still "
+                           "stopping, try again. A node keeps the logs of deleted "
+                           "pods for a day, as far as they fit into 16 MiB, and until its kubelet restarts"));
 }
 
 void pump_log(const std::shared_ptr<LogStream>& stream) {
