@@ -325,7 +325,9 @@ void check_certificate(Inquiry& q, const Value& object, const std::string& secre
         "Put a new certificate and its key into the Secret. If a tool renews it, find out why that has "
         "failed.");
   };
-  if (!certificate) return add(Level::kCause, "InvalidCertificate", "is not in the PEM format");
+  if (!certificate)
+    return add(Level::kCause, "InvalidCertificate",
+               "is not in the PEM format, or has a key other than RSA, ECDSA with a NIST curve, or EdDSA");
   if (certificate->validity.end_unix_ms <= q.now_ms)
     return add(Level::kCause, "CertificateExpired", "has expired");
   if (certificate->validity.start_unix_ms > q.now_ms)

@@ -8,6 +8,8 @@
 #include <string_view>
 
 #include "libs/common/base/check.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/pki/server_certificate.h"
 #include "libs/common/tls/certificate_list.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -16,6 +18,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   may_read_certificates(text, true);
   may_read_certificates(text, false);
   is_cheap_private_key(text);
+  std::string pem = "-----BEGIN CERTIFICATE-----\n";
+  for (std::size_t at = 0; at < size; at += 48) pem += coxswain::base64_encode(text.substr(at, 48)) + "\n";
+  const bool is_read =
+      coxswain::pki::read_server_certificate(pem + "-----END CERTIFICATE-----\n").has_value();
+  COX_CHECK(!is_read || is_cheap_certificate(text));
   if (!is_cheap_certificate(text)) return 0;
   const unsigned char* at = data;
   X509* const certificate = d2i_X509(nullptr, &at, static_cast<long>(size));

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "libs/common/base/check.h"
+#include "services/kubelet/core/kept_logs.h"
 #include "services/kubelet/runtime/cri/answers.h"
 #include "services/kubelet/runtime/cri/log_files.h"
 #include "services/kubelet/runtime/cri/own_limits.h"
@@ -29,6 +30,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text = grow(bytes);
   group_folder(text, "abc", "pids");
   const coxswain::kubelet::LogOptions options{.timestamps = size % 2 == 0, .since_unix_s = size % 3 == 0};
+  COX_CHECK(coxswain::kubelet::select_lines(text, -1, INT64_MIN, true) == text);
+  COX_CHECK(coxswain::kubelet::select_lines(coxswain::kubelet::end_of_log(text), 2, 1, false).size() <=
+            text.size());
   using coxswain::kubelet::LogRecords;
   for (const auto parse : {parse_log_record, coxswain::kubelet::parse_docker_log_record}) {
     LogRecords slow(parse, options);

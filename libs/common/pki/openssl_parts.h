@@ -49,11 +49,12 @@ inline Key parse_key(const std::string& pem) {
   return Key(PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr));
 }
 
+// For a block with encryption headers, OpenSSL would otherwise ask for a password on the terminal.
+inline int give_no_password(char*, int, int, void*) { return -1; }
+
 inline Certificate parse_certificate(const std::string& pem) {
   Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  // For a block with encryption headers, OpenSSL would otherwise ask for a password on the terminal.
-  const auto no_password = [](char*, int, int, void*) { return -1; };
-  return Certificate(PEM_read_bio_X509(bio.get(), nullptr, no_password, nullptr));
+  return Certificate(PEM_read_bio_X509(bio.get(), nullptr, give_no_password, nullptr));
 }
 
 inline bool add_extension(X509* certificate, X509* issuer, int nid, const std::string& value) {

@@ -2,12 +2,30 @@
 
 #include "libs/common/base/utf8.h"
 #include "libs/common/pki/openssl_parts.h"
+#include "libs/common/tls/certificate_list.h"
 
 namespace coxswain::pki {
+namespace {
+
+// Checks the block that parse_certificate() would decode.
+bool is_cheap_to_read(const std::string& pem) {
+  const Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  unsigned char* der = nullptr;
+  long size = 0;
+  const bool is_cheap =
+      PEM_bytes_read_bio(&der, &size, nullptr, PEM_STRING_X509, bio.get(), give_no_password, nullptr) == 1 &&
+      tls::is_cheap_certificate({reinterpret_cast<const char*>(der), static_cast<std::size_t>(size)});
+  OPENSSL_free(der);
+  ERR_clear_error();
+  return is_cheap;
+}
+
+}  // namespace
 
 std::optional<ServerCertificate> read_server_certificate(std::string_view pem) {
   constexpr std::size_t kMostBytes = 64 << 10;
   const std::string start(pem.substr(0, kMostBytes));
+  if (!is_cheap_to_read(start)) return std::nullopt;
   const std::optional<Validity> validity = validity_of(start);
   if (!validity) return std::nullopt;
   const Certificate certificate = parse_certificate(start);

@@ -15,7 +15,8 @@ struct ServerCertificate {
   std::vector<std::string> dns_names;
 };
 
-// Reads the first certificate in `pem`, which may be hostile. Returns nothing if there is none in 64 KiB.
+// Reads the first certificate in `pem`, which may be hostile. Returns nothing if there is none in 64 KiB, or
+// if its key would be costly to decode (tls/certificate_list.h).
 std::optional<ServerCertificate> read_server_certificate(std::string_view pem);
 
 }  // namespace coxswain::pki
