@@ -10,6 +10,7 @@
 #include "libs/common/json/members.h"
 #include "libs/common/json/paths.h"
 #include "libs/common/pki/signer.h"
+#include "libs/registry/admission/mirror_pod.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/pod_references.h"
@@ -297,7 +298,10 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
 std::string refuse_early(AdmissionView& view, Operation& operation) {
   const bool is_new_pod = operation.action == Action::kCreate && operation.group.empty() &&
                           operation.resource == "pods" && operation.subresource.empty();
-  return is_new_pod ? refuse(view, operation) : "";
+  if (!is_new_pod) return {};
+  // In Kubernetes, these refusals come first.
+  const std::string first = api::is_mirror_pod(operation.object) ? check_mirror_pod(operation.object) : "";
+  return first.empty() ? refuse(view, operation) : first;
 }
 
 }  // namespace

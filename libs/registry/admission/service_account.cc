@@ -3,6 +3,7 @@
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
+#include "libs/registry/admission/mirror_pod.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/pod_references.h"
 #include "libs/registry/validation/field_errors.h"
@@ -11,22 +12,6 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostSecrets = 100;
-
-std::string check_mirror_pod(const json::Value& pod) {
-  if (!pod.get_string_path({"spec", "serviceAccountName"}).empty())
-    return "a mirror pod may not reference service accounts";
-  for (const PodReference& used : references_of(pod))
-    if (used.resource == "secrets") return "a mirror pod may not reference secrets";
-  for (const json::Value& volume : json::list_at_path(pod, {"spec", "volumes"})) {
-    const json::Value* projected = json::object_at(volume, "projected");
-    if (projected == nullptr) continue;
-    for (const json::Value& source : list_at(*projected, "sources")) {
-      if (json::object_at(source, "serviceAccountToken") != nullptr)
-        return "a mirror pod may not use ServiceAccountToken volume projections";
-    }
-  }
-  return {};
-}
 
 std::string mutate(AdmissionView& view, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
