@@ -103,6 +103,13 @@ std::optional<std::int64_t> parse_past_time(const std::string& text, std::int64_
   return now_unix_ms - days * 86'400'000 - *ms;
 }
 
+api::ApiResult<std::int64_t> since_unix_ms(const Request& request) {
+  const std::string since = request.query.text("since");
+  if (const auto unix_ms = parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms))
+    return *unix_ms;
+  return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+}
+
 api::ApiResult<store::Revision> Past::revision_named(const std::string& text) {
   if (const std::optional<std::int64_t> revision = parse_int64(text); revision > 0) return *revision;
   const std::optional<std::int64_t> unix_ms = parse_past_time(text, request_.now_unix_ms);
@@ -134,6 +141,20 @@ api::ApiResult<Entries> Past::unfiltered_state(archive::Query keys, store::Revis
   if (!state.ok()) return status_of_history_error(state.error());
   coverage_.gaps.insert(coverage_.gaps.end(), state->gaps.begin(), state->gaps.end());
   return std::move(state->entries);
+}
+
+std::optional<archive::Change> Past::unfiltered_creation(std::string_view key, store::Revision revision) {
+  const archive::Query query{.prefix = std::string(key),
+                             .is_key = true,
+                             .after = revision - 1,
+                             .upto = revision,
+                             .with_values = false};
+  std::optional<archive::Change> found;
+  static_cast<void>(unfiltered_changes(query, [&](const archive::Change& change) {
+    if (change.before == nullptr) found = change;
+    return false;
+  }));
+  return found;
 }
 
 api::ApiResult<store::EntryPtr> Past::unfiltered_current(const PastObject& object) const {

@@ -40,6 +40,8 @@ class Past {
   api::ApiResult<archive::Coverage> unfiltered_changes(archive::Query query, const archive::Visit& visit);
   api::ApiResult<Entries> unfiltered_state(archive::Query keys, store::Revision revision,
                                            std::size_t max_bytes);
+  // Returns the creation of the key at this revision, without values, if the history has it.
+  std::optional<archive::Change> unfiltered_creation(std::string_view key, store::Revision revision);
   api::ApiResult<store::EntryPtr> unfiltered_current(const PastObject& object) const;  // null: it is absent
 
   // Adds the members `since`, `gaps` and `problem`.
@@ -58,6 +60,9 @@ class Past {
 
 // Parses an age or a time, and returns the time.
 std::optional<std::int64_t> parse_past_time(const std::string& text, std::int64_t now_unix_ms);
+
+// Returns the time that the parameter `since` names. The default is one day ago.
+api::ApiResult<std::int64_t> since_unix_ms(const Request& request);
 
 // Returns {revision, time, type, author}.
 json::Value describe_change(const archive::Change& change);

@@ -18,29 +18,15 @@ bool holds_data(const Kind& kind) {
   return std::ranges::contains(kKinds, name_of_kind(kind));
 }
 
-// Returns the first change of the object in its present life, or nothing if the history lacks it.
-std::optional<archive::Change> creation_of(Past& past, const store::Entry& entry) {
-  std::optional<archive::Change> found;
-  const archive::Query query{.prefix = std::string(entry.key),
-                             .is_key = true,
-                             .after = entry.create_revision - 1,
-                             .upto = entry.create_revision,
-                             .with_values = false};
-  static_cast<void>(past.unfiltered_changes(query, [&](const archive::Change& change) {
-    found = change;
-    return false;
-  }));
-  return found;
-}
-
 // Returns why a dependent must not be deleted with the object of `creation`, or "".
-std::string_view value_of_dependent(Past& past, const Dependents::Object& one,
-                                    const archive::Change& creation) {
+std::string_view reason_to_keep_dependent(Past& past, const Dependents::Object& one,
+                                          const archive::Change& creation) {
   if (holds_data(*one.kind)) return "may hold data";
   // A controller adopts the matching objects that exist already.
   if (one.entry->create_revision < creation.revision) return "is older";
   if (is_recreated_by_owner(object_of(*one.entry))) return "";
-  const std::optional<archive::Change> own = creation_of(past, *one.entry);
+  const std::optional<archive::Change> own =
+      past.unfiltered_creation(one.entry->key, one.entry->create_revision);
   const bool is_foreign = !own || (is_by_user(*own) && !is_same_command(own->author, creation.author));
   return is_foreign ? "another command has created" : "";
 }
@@ -56,13 +42,13 @@ std::string reason_to_keep(Reader& reader, Past& past, const Dependents::Object&
     for (const Dependents::Object& one : dependents.of(*removed[i].kind, *removed[i].entry)) {
       if (reader.is_out_of_time() || !keys.insert(one.entry->key).second) continue;
       removed.push_back(one);
-      const std::string_view value = value_of_dependent(past, one, creation);
-      if (value.empty()) continue;
+      const std::string_view reason = reason_to_keep_dependent(past, one, creation);
+      if (reason.empty()) continue;
       const KeyParts key = split_key(one.entry->key);
       if (!reader.may_read(*one.kind, key.ns, key.name))
         return "it would take an object with it that you may not read";
       return "it would take " + name_of_kind(*one.kind) + "/" + std::string(key.name) + " with it, which " +
-             std::string(value);
+             std::string(reason);
     }
   }
   return reader.is_out_of_time() ? "the search for its dependents took too long" : "";

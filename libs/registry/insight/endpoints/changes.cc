@@ -15,10 +15,8 @@ api::ApiResult<json::Value> answer_changes(const Request& request) {
     if (!only->resource->namespaced) ns.clear();
     query.prefix = key_prefix(*only->resource, ns);
   }
-  if (const std::string since = request.query.text("since"); !since.empty()) {
-    const std::optional<std::int64_t> unix_ms = parse_past_time(since, request.now_unix_ms);
-    if (!unix_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
-    query.since_ms = *unix_ms;
+  if (!request.query.text("since").empty()) {
+    COX_ASSIGN_OR_RETURN(query.since_ms, since_unix_ms(request));
   }
   if (const std::int64_t upto = request.query.number("upto"); upto > 0) query.upto = upto;
   ChangeFilter filter(past, request.reader, only, ns);

@@ -37,17 +37,14 @@ api::ApiResult<json::Value> answer_deleted_pods(const Request& request) {
     return api::bad_request("name a namespace. Neither it nor `name` may contain a slash");
   const Result<api::LabelSelector> selector = api::LabelSelector::parse(request.query.text("labelSelector"));
   if (!selector.ok()) return api::bad_request(selector.error().message);
-  const std::string since = request.query.text("since");
-  const std::optional<std::int64_t> since_ms =
-      parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms);
-  if (!since_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+  COX_ASSIGN_OR_RETURN(const std::int64_t since_ms, since_unix_ms(request));
   const Kind& pods = *request.reader.kind_of("v1", "Pod");
   const std::optional<store::Revision> after = past.visible_after(pods, ns, name);
   if (!after) return request.reader.refusal(name.empty() ? "list" : "get", pods, ns, name);
   archive::Query query{.prefix = key_prefix(*pods.resource, ns) + name,
                        .is_key = !name.empty(),
                        .after = *after,
-                       .since_ms = *since_ms};
+                       .since_ms = since_ms};
   query.wanted = [](std::string_view, archive::ChangeType type) {
     return type == archive::ChangeType::kDeleted;
   };

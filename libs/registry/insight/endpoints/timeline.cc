@@ -219,15 +219,11 @@ api::ApiResult<json::Value> timeline_of_events(const Request& request, Past& pas
 
 api::ApiResult<json::Value> answer_timeline(const Request& request) {
   COX_ASSIGN_OR_RETURN(Past past, Past::open(request));
-  const std::string since = request.query.text("since");
-  const std::optional<std::int64_t> since_ms =
-      parse_past_time(since.empty() ? "1d" : since, request.now_unix_ms);
-  if (!since_ms) return api::bad_request("`since` must be an age such as 2h or 3d, or a time in RFC 3339");
+  COX_ASSIGN_OR_RETURN(const std::int64_t since_ms, since_unix_ms(request));
   const bool has_name = !request.query.text("name").empty();
   if (request.query.text("kind").empty() == has_name)
     return api::bad_request("give both `kind` and `name` of an object, or neither");
-  return has_name ? timeline_of_object(request, past, *since_ms)
-                  : timeline_of_events(request, past, *since_ms);
+  return has_name ? timeline_of_object(request, past, since_ms) : timeline_of_events(request, past, since_ms);
 }
 
 }  // namespace

@@ -152,19 +152,6 @@ json::Value empty_plan(const PastObject& object) {
                               {"steps", json::Value::array()}});
 }
 
-bool was_created_at(Past& past, const PastObject& object, store::Revision revision) {
-  archive::Query query = object.query;
-  query.after = std::max(query.after, revision - 1);
-  query.upto = revision;
-  query.with_values = false;
-  bool is_creation = false;
-  static_cast<void>(past.unfiltered_changes(query, [&](const archive::Change& change) {
-    is_creation = change.before == nullptr;
-    return false;
-  }));
-  return is_creation;
-}
-
 api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
   COX_ASSIGN_OR_RETURN(const PastObject object, past.object());
   archive::Query query = object.query;
@@ -174,7 +161,8 @@ api::ApiResult<json::Value> undo_named(const Request& request, Past& past) {
     COX_ASSIGN_OR_RETURN(const store::EntryPtr current, past.unfiltered_current(object));
     if (current != nullptr && current->create_revision == only && only > query.after && at.empty())
       return plan_removal(request, past, object, current);
-    if (current == nullptr && was_created_at(past, object, only)) return empty_plan(object);
+    if (current == nullptr && only > query.after && past.unfiltered_creation(query.prefix, only))
+      return empty_plan(object);
   }
   if (!at.empty()) {
     if (only != 0) query.upto = only;
