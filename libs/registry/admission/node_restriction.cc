@@ -298,7 +298,7 @@ std::string refuse(AdmissionView& view, const Operation& operation) {
 std::string refuse_early(AdmissionView& view, Operation& operation) {
   const bool is_new_pod = operation.action == Action::kCreate && operation.group.empty() &&
                           operation.resource == "pods" && operation.subresource.empty();
-  if (!is_new_pod) return {};
+  if (!is_new_pod || operation.user == nullptr || !node_of(*operation.user)) return {};
   // In Kubernetes, these refusals come first.
   const std::string first = api::is_mirror_pod(operation.object) ? check_mirror_pod(operation.object) : "";
   return first.empty() ? refuse(view, operation) : first;
