@@ -66,12 +66,8 @@ bool follows_pods(const LogsOptions& o, const NamedObject& object) {
 }
 
 // Returns the name if the target is a pod, and else "".
-std::string pod_in_target(const LogsOptions& o) {
-  const std::string target = o.target.empty() ? "" : o.target[0];
-  const std::size_t slash = target.find('/');
-  if (slash == target.npos) return target;
-  const std::string type = target.substr(0, slash);
-  return type == "pod" || type == "pods" || type == "po" ? target.substr(slash + 1) : "";
+std::string pod_in_target(const LogsOptions& o, const NamedObject& object = {}) {
+  return object.is("Pod") ? object.name() : o.target.empty() ? "" : pod_named_by(o.target[0]);
 }
 
 // `object` is null if the target is a pod that need not exist.
@@ -84,7 +80,7 @@ Result<FollowOptions> options_for_pods(const Session& session, const LogsOptions
                        .prefix = o.prefix != "false",
                        .query = o.query};
   if (o.most_logs != 0) follow.most_logs = o.most_logs;
-  if (const std::string pod = object.is("Pod") ? object.name() : pod_in_target(o); !pod.empty()) {
+  if (const std::string pod = pod_in_target(o, object); !pod.empty()) {
     follow.field_selector = "metadata.name=" + pod;
   } else if (o.label_selector.empty()) {
     COX_ASSIGN_OR_RETURN(follow.label_selector, pod_selector_of(object.value));
@@ -95,7 +91,7 @@ Result<FollowOptions> options_for_pods(const Session& session, const LogsOptions
 // Shows the logs of deleted pods, and then follows the others if that is wanted.
 Outcome<int> show_changing_pods(const Session& session, const LogsOptions& o, const NamedObject& object) {
   COX_ASSIGN_OR_RETURN(const FollowOptions follow, options_for_pods(session, o, object));
-  DeletedPods deleted{.name = object.is("Pod") ? object.name() : pod_in_target(o),
+  DeletedPods deleted{.name = pod_in_target(o, object),
                       .since = o.query.since_seconds > 0 ? o.since : o.query.since_time};
   FollowOptions gone = follow;
   if (o.deleted == "true") {

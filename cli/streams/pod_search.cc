@@ -66,12 +66,17 @@ bool NamedObject::is(std::string_view core_kind) const {
   return value.get_string("kind") == core_kind && path.starts_with("/api/");
 }
 
-Outcome<NamedObject> get_named(const Session& session, const std::string& name) {
+std::string pod_named_by(const std::string& name) {
   const std::size_t slash = name.find('/');
-  if (slash == std::string::npos) return get_pod_or_suggest_workload(session, name);
+  if (slash == name.npos) return name;
   const std::string type = name.substr(0, slash);
-  if (type == "pod" || type == "pods" || type == "po")  // saves the discovery
-    return get_at(session, client::kPods, session.ns, name.substr(slash + 1));
+  return type == "pod" || type == "pods" || type == "po" ? name.substr(slash + 1) : "";
+}
+
+Outcome<NamedObject> get_named(const Session& session, const std::string& name) {
+  if (!name.contains('/')) return get_pod_or_suggest_workload(session, name);
+  if (const std::string pod = pod_named_by(name); !pod.empty())  // saves the discovery
+    return get_at(session, client::kPods, session.ns, pod);
   COX_ASSIGN_OR_RETURN(const Discovery discovery, or_error(Discovery::load(*session.api)));
   COX_ASSIGN_OR_RETURN(const auto targets, parse_targets(discovery, session.ns, {name}));
   return get_at(session, targets.front().kind->info(), targets.front().ns, targets.front().name);

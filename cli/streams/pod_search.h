@@ -22,6 +22,8 @@ struct NamedObject {
   std::string name() const { return value.get_string_path({"metadata", "name"}); }
 };
 
+// Returns the pod's name if `name` is POD or pod/POD, and else "".
+std::string pod_named_by(const std::string& name);
 // `name` is POD or TYPE/NAME.
 Outcome<NamedObject> get_named(const Session& session, const std::string& name);
 // The objects that the names and the files (-f) stand for.
